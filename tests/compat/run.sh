@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Sends the same odd requests to Freshet and to Apache Kafka 4.4.0 (from Maven Central), both on this machine, and shows
-# where their answers differ. Lines with '<' are Kafka's, with '>' Freshet's. Options by environment: WORK, KAFKA_LIB.
+# where their responses differ. Lines with '<' are Kafka's, with '>' Freshet's. Options by environment: WORK, KAFKA_LIB.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/compat}

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens every screen of a running console in Debian's Chromium, in both themes: no error in its console, nothing that axe-core finds,
 // and the texts that must be there. Behind a path of its own, as a proxy would serve it.
-//   node check.mjs http://localhost:8080 [FOLDER FOR SCREENSHOTS]
+//   node check.mjs http://localhost:8080 [SCREENSHOT DIRECTORY]
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { behindAPath, inspect, launch, open } from "./browser.mjs";
 
 const [, , console_, pictures] = process.argv;
 
-/** What each screen must say. The group "billing" reads orders; prices has values of Avro, and its subject has two versions; notes is a table, and pictures one that is paused; audit-log holds texts that look like markup and formulas. */
+/**
+ * The expected text of each screen. The group "billing" reads orders; prices has Avro values, and its subject has two versions; notes is a
+ * table, and pictures one that is paused; audit-log holds texts that look like markup and formulas.
+ */
 const SCREENS = [
   ["overview", /Active brokers/, /Traffic/, /was created with/],
   ["topics", /orders/, /Max time lag/],

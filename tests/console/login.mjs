@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Logs in to a console whose users have rights, by its own page in Debian's Chromium, in both themes: an error for a wrong password, the
-// screens that the user may see and no others, a record of TOPIC sent again, and the way out.
-//   node login.mjs http://localhost:8080 USER PASSWORD TOPIC SCREENS [FOLDER FOR SCREENSHOTS]
+// Logs in to a console whose users have ACLs, on its login page in Debian's Chromium, in both themes: an error for a wrong password, the
+// screens that the user may see and no others, a record of TOPIC sent again, and logout.
+//   node login.mjs http://localhost:8080 USER PASSWORD TOPIC SCREENS [SCREENSHOT DIRECTORY]
 // SCREENS are the names in the menu, with commas between them. TOPIC has a record, and the user may write to it.
 import assert from "node:assert/strict";
 import { behindAPath, inspect, launch, open } from "./browser.mjs";

@@ -1,4 +1,4 @@
-// Writes one record with each login of a JSON list, and prints "NAME: written" or "NAME: " and what kafkajs has said.
+// Writes one record with each credential in a JSON list, and prints "NAME: written" or "NAME: " and the kafkajs error.
 // Usage: node logins.js LOGINS_JSON
 const fs = require('node:fs')
 const { Kafka, logLevel } = require('kafkajs')

@@ -23,9 +23,9 @@ public final class ReplicaManager implements AutoCloseable {
     private final Executor later;
 
     /**
-     * @param timer ends waits; closed with this
-     * @param purgeInterval answered fetches that may be kept before they are forgotten
-     * @param later runs what must not run inside the answer to a fetch
+     * @param timer expires waiting fetches; closed with this object
+     * @param purgeInterval the number of completed fetches that may accumulate before they are purged
+     * @param later runs tasks that must not run while a fetch is being completed
      */
     public ReplicaManager(Timer timer, int nodeId, int purgeInterval, Executor later) {
         this.waiting = new DelayedOperationPurgatory<>("ShareFetch", timer, nodeId, purgeInterval);
@@ -33,7 +33,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.later = later;
     }
 
-    /** Answers {@code fetch} at once if it can be, else when one of {@code keys} changes or its time is over. */
+    /** Completes {@code fetch} immediately if possible, otherwise when one of {@code keys} changes or it times out. */
     public void addDelayedShareFetchRequest(DelayedShareFetch fetch, List<DelayedShareFetchKey> keys) {
         waiting.tryCompleteElseWatch(fetch, keys);
     }
@@ -51,7 +51,7 @@ public final class ReplicaManager implements AutoCloseable {
         later.execute(action);
     }
 
-    /** Ends the threads; fetches that wait are not answered any more. */
+    /** Stops the threads. Waiting fetches are never completed. */
     @Override
     public void close() {
         Utils.closeQuietly(waiting::shutdown, "waiting share fetches");

@@ -21,7 +21,9 @@ public interface FeatureDefinition {
     default void defineKeys(ConfigDef keys) {}
 
     /** Those of its keys that can also be set dynamically, for the whole cluster. */
-    default Set<String> dynamicKeys() { return Set.of(); }
+    default Set<String> dynamicKeys() {
+        return Set.of();
+    }
 
     /**
      * Checks the rules that involve several keys. It must not read files, because offline commands load the configuration too.
@@ -29,12 +31,20 @@ public interface FeatureDefinition {
      * @return warnings for the node's log
      * @throws io.freshet.common.FreshetException INVALID if the node must not start
      */
-    default List<String> validate(AbstractConfig config) { return List.of(); }
+    default List<String> validate(AbstractConfig config) {
+        return List.of();
+    }
 
-    default Optional<FeatureTopicKeys> topicKeys() { return Optional.empty(); }
+    default Optional<FeatureTopicKeys> topicKeys() {
+        return Optional.empty();
+    }
 
-    default List<MetricGroup> metrics() { return List.of(); }
+    default List<MetricGroup> metrics() {
+        return List.of();
+    }
 
     /** The subcommands of {@code freshet}, as picocli classes. */
-    default List<Class<?>> commands() { return List.of(); }
+    default List<Class<?>> commands() {
+        return List.of();
+    }
 }

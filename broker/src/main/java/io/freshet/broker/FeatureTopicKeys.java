@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.Caller;
 import java.util.Map;
@@ -31,7 +31,7 @@ public interface FeatureTopicKeys {
     boolean needsAuthorization(String name);
 
     /** Why the caller may not make the change, although it may create or configure the topic. Must not block. */
-    Optional<String> denial(Change change, Rights rights, MetadataNode metadata);
+    Optional<String> denial(Change change, Permissions permissions, MetadataNode metadata);
 
     /** @param existing empty for a new topic */
     record Change(Caller caller, String topic, Map<String, String> configs, Map<String, String> existing) {}

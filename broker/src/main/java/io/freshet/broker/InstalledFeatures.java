@@ -7,10 +7,13 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /** The features that the service file of {@link FeatureDefinition} lists, in its order. A listed feature that is missing is an error. */
 public final class InstalledFeatures {
-    public static final List<FeatureDefinition> ALL = ServiceLoader.load(FeatureDefinition.class, FeatureDefinition.class.getClassLoader())
-        .stream().map(ServiceLoader.Provider::get).toList();
+    public static final List<FeatureDefinition> ALL =
+            ServiceLoader.load(FeatureDefinition.class, FeatureDefinition.class.getClassLoader()).stream()
+                    .map(ServiceLoader.Provider::get)
+                    .toList();
 
-    public static final List<FeatureTopicKeys> TOPIC_KEYS = ALL.stream().flatMap(feature -> feature.topicKeys().stream()).toList();
+    public static final List<FeatureTopicKeys> TOPIC_KEYS =
+            ALL.stream().flatMap(feature -> feature.topicKeys().stream()).toList();
 
     private InstalledFeatures() {}
 

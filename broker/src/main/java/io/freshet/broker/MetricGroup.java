@@ -10,6 +10,11 @@ public record MetricGroup(String title, List<Metric> metrics) {
 
     /** @param rows one line for each metric: {@code name | labels | description} */
     public static MetricGroup of(String title, String rows) {
-        return new MetricGroup(title, rows.lines().map(row -> row.split("\\|", 3)).map(row -> new Metric(row[0].strip(), row[1].strip(), row[2].strip())).toList());
+        return new MetricGroup(
+                title,
+                rows.lines()
+                        .map(row -> row.split("\\|", 3))
+                        .map(row -> new Metric(row[0].strip(), row[1].strip(), row[2].strip()))
+                        .toList());
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.metadata.MetadataNode;
@@ -14,19 +14,40 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class RestrictedKeyFeature implements FeatureDefinition, FeatureTopicKeys {
     public static final String KEY = "restricted.key";
 
-    @Override public Feature start(FeatureContext context) { return () -> {}; }
+    @Override
+    public Feature start(FeatureContext context) {
+        return () -> {};
+    }
 
-    @Override public Optional<FeatureTopicKeys> topicKeys() { return Optional.of(this); }
+    @Override
+    public Optional<FeatureTopicKeys> topicKeys() {
+        return Optional.of(this);
+    }
 
-    @Override public ConfigDef definition() { return new ConfigDef(); }
+    @Override
+    public ConfigDef definition() {
+        return new ConfigDef();
+    }
 
-    @Override public boolean owns(String name) { return name.equals(KEY); }
+    @Override
+    public boolean owns(String name) {
+        return name.equals(KEY);
+    }
 
-    @Override public void validate(AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing) {}
+    @Override
+    public void validate(
+            AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing) {}
 
-    @Override public void validateLevel(Map<String, String> configs, short level) {}
+    @Override
+    public void validateLevel(Map<String, String> configs, short level) {}
 
-    @Override public boolean needsAuthorization(String name) { return owns(name); }
+    @Override
+    public boolean needsAuthorization(String name) {
+        return owns(name);
+    }
 
-    @Override public Optional<String> denial(Change change, Rights rights, MetadataNode metadata) { return Optional.empty(); }
+    @Override
+    public Optional<String> denial(Change change, Permissions permissions, MetadataNode metadata) {
+        return Optional.empty();
+    }
 }

@@ -3,14 +3,14 @@ package io.freshet.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.command.client.ClientFile;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.http.NodePage;
-import io.freshet.command.local.Fleet;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.http.NodeEndpoint;
+import io.freshet.command.local.LocalCluster;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.balance.BalanceSettings;
-import io.freshet.server.inspect.BalancePages;
+import io.freshet.server.inspect.BalanceResponses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class BalanceCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(
             names = "--http",
@@ -54,7 +54,7 @@ final class BalanceCommand implements Callable<Integer> {
 
     @ArgGroup
     @Nullable
-    What what;
+    Action what;
 
     @Option(
             names = "--bootstrap-server",
@@ -75,7 +75,7 @@ final class BalanceCommand implements Callable<Integer> {
     BalanceCommand() {}
 
     /** One of these; a summary if none is given. */
-    static final class What {
+    static final class Action {
         @Option(
                 names = "--explain",
                 description = "Show the loads, the planned moves with their reasons, and what is delaying moves.")
@@ -95,18 +95,19 @@ final class BalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        What asked = what == null ? new What() : what;
-        NodePage page = NodePage.get("/api/balance", Fleet.httpAddresses(http, data), HttpLogin.of(commandConfig));
-        if (asked.pause || asked.resume) {
+        Action requested = what == null ? new Action() : what;
+        NodeEndpoint page = NodeEndpoint.get(
+                "/api/balance", LocalCluster.httpAddresses(http, data), HttpAuthenticationOptions.of(commandConfig));
+        if (requested.pause || requested.resume) {
             setEnabled(
-                    asked.resume,
-                    bootstrap == null ? page.as(BalancePages.Balance.class).bootstrap() : bootstrap);
+                    requested.resume,
+                    bootstrap == null ? page.as(BalanceResponses.Balance.class).bootstrap() : bootstrap);
             print.always(
-                    asked.resume
+                    requested.resume
                             ? "Balancing is resumed"
                             : "Balancing is paused: partitions are not moved automatically");
         } else {
-            BalanceText.lines(page.as(BalancePages.Balance.class), asked.explain, asked.dryRun)
+            BalanceText.lines(page.as(BalanceResponses.Balance.class), requested.explain, requested.dryRun)
                     .forEach(print::text);
             print.json(page.as(JsonNode.class));
         }
@@ -120,7 +121,7 @@ final class BalanceCommand implements Callable<Integer> {
         try (Admin admin = Admin.create(ClientFile.read(commandConfig).forKafka(server))) {
             admin.incrementalAlterConfigs(Map.of(everyBroker, List.of(change)))
                     .all()
-                    .get(NodePage.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    .get(NodeEndpoint.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,

@@ -6,16 +6,16 @@ import static io.freshet.command.output.TextTable.left;
 import io.freshet.command.output.TextTable;
 import io.freshet.metadata.balance.Amounts;
 import io.freshet.metadata.balance.Resource;
-import io.freshet.server.inspect.BalancePages.Balance;
-import io.freshet.server.inspect.BalancePages.Broker;
-import io.freshet.server.inspect.BalancePages.Move;
+import io.freshet.server.inspect.BalanceResponses.Balance;
+import io.freshet.server.inspect.BalanceResponses.Broker;
+import io.freshet.server.inspect.BalanceResponses.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** What {@code freshet balance} prints for people. */
 final class BalanceText {
-    private static final int MOST_UNDER_WAY = 20;
+    private static final int MAX_IN_PROGRESS = 20;
 
     private BalanceText() {}
 
@@ -101,7 +101,7 @@ final class BalanceText {
         }
         if (!balance.underWay().isEmpty()) {
             lines.add(balance.underWay().size() + " moves are in progress:");
-            balance.underWay().stream().limit(MOST_UNDER_WAY).forEach(move -> lines.add("  " + place(move)));
+            balance.underWay().stream().limit(MAX_IN_PROGRESS).forEach(move -> lines.add("  " + place(move)));
         }
     }
 

@@ -30,9 +30,10 @@ public final class Freshet {
     private Freshet() {}
 
     private static Map<String, Class<?>> commands() {
- List<Class<?>> classes = new ArrayList<>(List.of(UpCommand.class, BrokerCommand.class, BalanceCommand.class, ServerCommand.class, StorageCommand.class));
- InstalledFeatures.ALL.forEach(feature -> classes.addAll(feature.commands()));
- classes.addAll(List.of(UnpackNativesCommand.class, TrainCommand.class, CommandLine.HelpCommand.class));
+        List<Class<?>> classes = new ArrayList<>(List.of(
+                UpCommand.class, BrokerCommand.class, BalanceCommand.class, ServerCommand.class, StorageCommand.class));
+        InstalledFeatures.ALL.forEach(feature -> classes.addAll(feature.commands()));
+        classes.addAll(List.of(UnpackNativesCommand.class, TrainCommand.class, CommandLine.HelpCommand.class));
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         for (Class<?> command : classes) {
             commands.put(command.getAnnotation(Command.class).name(), command);

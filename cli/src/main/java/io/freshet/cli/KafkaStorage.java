@@ -58,15 +58,16 @@ public final class KafkaStorage {
     /** Runs the command in this process, without a word; fails as it does. */
     public static void run(List<String> arguments) {
         CommandLine line = commandLine();
-        StringWriter said = new StringWriter();
-        line.setOut(new PrintWriter(said));
-        line.setErr(new PrintWriter(said));
+        StringWriter output = new StringWriter();
+        line.setOut(new PrintWriter(output));
+        line.setErr(new PrintWriter(output));
         line.setExecutionExceptionHandler((error, command, parsed) -> {
-            said.append(FreshetException.of(error).getMessage());
+            output.append(FreshetException.of(error).getMessage());
             return 1;
         });
         if (line.execute(arguments.toArray(String[]::new)) != 0) {
-            throw new FreshetException(ErrorKind.INVALID, "kafka-storage.sh " + arguments.get(0) + " failed: " + said);
+            throw new FreshetException(
+                    ErrorKind.INVALID, "kafka-storage.sh " + arguments.get(0) + " failed: " + output);
         }
     }
 
@@ -104,7 +105,7 @@ public final class KafkaStorage {
             return ServerConfig.load(file, Map.of());
         }
 
-        void say(String line) {
+        void print(String line) {
             spec.commandLine().getOut().println(line);
             spec.commandLine().getOut().flush();
         }
@@ -165,19 +166,19 @@ public final class KafkaStorage {
             Path directory = config.metadataDirectory();
             if (MetadataFormat.isFormatted(directory)) {
                 if (ignoreFormatted) {
-                    node.say("Already formatted: " + directory);
+                    node.print("Already formatted: " + directory);
                     return 0;
                 }
                 node.complain("Already formatted: " + directory + ". Use --ignore-formatted to skip it.");
                 return 1;
             }
             Beginning beginning = new Beginning(Optional.ofNullable(releaseVersion), features, scram);
-            Formatting.format(
+            NodeFormatter.format(
                     config,
                     clusterId,
                     voters == null ? defaultVoters(config, clusterId) : voters.of(config),
                     beginning);
-            node.say("Formatted " + directory + " for cluster " + clusterId + ", node " + config.nodeId() + ".");
+            node.print("Formatted " + directory + " for cluster " + clusterId + ", node " + config.nodeId() + ".");
             return 0;
         }
 
@@ -188,10 +189,10 @@ public final class KafkaStorage {
                 return List.of();
             }
             if (quorum.firstVoters().size() > 1) {
-                return Formatting.votersOf(quorum, clusterId);
+                return NodeFormatter.votersOf(quorum, clusterId);
             }
             if (quorum.firstVoters().size() == 1) {
-                return Formatting.standalone(config);
+                return NodeFormatter.standalone(config);
             }
             if (!quorum.isBroker() || quorum.bootstrapServers().size() > 1) {
                 throw new FreshetException(
@@ -199,7 +200,7 @@ public final class KafkaStorage {
                         "Because controller.quorum.voters is not set on this controller, you must specify one of the"
                                 + " following: --standalone, --initial-controllers, or --no-initial-controllers.");
             }
-            return Formatting.standalone(config);
+            return NodeFormatter.standalone(config);
         }
     }
 
@@ -231,9 +232,9 @@ public final class KafkaStorage {
 
         List<Voter> of(ServerConfig config) {
             if (list != null) {
-                return Formatting.initialControllers(list);
+                return NodeFormatter.initialControllers(list);
             }
-            return standalone ? Formatting.standalone(config) : List.of();
+            return standalone ? NodeFormatter.standalone(config) : List.of();
         }
     }
 
@@ -249,10 +250,10 @@ public final class KafkaStorage {
         public Integer call() {
             Path directory = node.config().metadataDirectory();
             if (!MetadataFormat.isFormatted(directory)) {
-                node.say("Not formatted: " + directory);
+                node.print("Not formatted: " + directory);
                 return 1;
             }
-            node.say("Found metadata directory " + directory + ", cluster " + MetadataFormat.clusterId(directory)
+            node.print("Found metadata directory " + directory + ", cluster " + MetadataFormat.clusterId(directory)
                     + ", node " + MetadataFormat.nodeId(directory) + ".");
             return 0;
         }

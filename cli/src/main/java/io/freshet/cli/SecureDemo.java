@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A certificate, a user and the file that clients need, for a server on this machine that shows how a secured one works. Made once for a data
- * directory, in its folder {@code secure}.
+ * A certificate, a user and a client configuration file for a local demonstration of a secured server. Created once per data directory, in
+ * the subdirectory {@code secure}.
  */
 final class SecureDemo {
     static final String USER = "admin";
@@ -28,41 +28,41 @@ final class SecureDemo {
     private static final String LISTENER = "listener.name.secure.";
     private static final String YEARS_IN_DAYS = "3650";
 
-    private final Path folder;
+    private final Path directory;
     private final String password;
 
-    private SecureDemo(Path folder, String password) {
-        this.folder = folder;
+    private SecureDemo(Path directory, String password) {
+        this.directory = directory;
         this.password = password;
     }
 
     /** That of {@code data}, made if it is not there. */
     static SecureDemo in(Path data) {
-        Path folder = data.toAbsolutePath().normalize().resolve("secure");
-        Path secret = folder.resolve(PASSWORD);
+        Path directory = data.toAbsolutePath().normalize().resolve("secure");
+        Path secret = directory.resolve(PASSWORD);
         try {
             if (Files.exists(secret)) {
-                return new SecureDemo(folder, Files.readString(secret).strip());
+                return new SecureDemo(directory, Files.readString(secret).strip());
             }
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             String password = Long.toUnsignedString(Randomness.secure().nextLong(), Character.MAX_RADIX)
                     + Long.toUnsignedString(Randomness.secure().nextLong(), Character.MAX_RADIX);
-            SecureDemo demo = new SecureDemo(folder, password);
-            demo.makeCertificate();
+            SecureDemo demo = new SecureDemo(directory, password);
+            demo.createCertificate();
             demo.writeOwn(demo.clientFile(), demo.clientProperties());
-            demo.writeOwn(secret, password + "\n"); // last: without it all is made anew
+            demo.writeOwn(secret, password + "\n"); // last: if missing, everything is re-created
             return demo;
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot store keys in " + folder + ": " + e + "; check the directory's permissions",
+                    "Cannot store keys in " + directory + ": " + e + "; check the directory's permissions",
                     e);
         }
     }
 
     /** What stock clients take with {@code --command-config}. */
     Path clientFile() {
-        return folder.resolve("client.properties");
+        return directory.resolve("client.properties");
     }
 
     private String clientProperties() {
@@ -76,11 +76,11 @@ final class SecureDemo {
     }
 
     private Path trusted() {
-        return folder.resolve("ca.pem");
+        return directory.resolve("ca.pem");
     }
 
     private Path keys() {
-        return folder.resolve("server.p12");
+        return directory.resolve("server.p12");
     }
 
     /** What a server needs beside its other settings; the keys hold for all its listeners with TLS. */
@@ -102,7 +102,7 @@ final class SecureDemo {
                 Map.entry("ssl.truststore.location", trusted().toString()));
     }
 
-    private void makeCertificate() throws IOException {
+    private void createCertificate() throws IOException {
         Files.deleteIfExists(keys());
         keytool(
                 "-genkeypair",
@@ -134,9 +134,9 @@ final class SecureDemo {
         ProcessBuilder builder = new ProcessBuilder(all).redirectErrorStream(true);
         builder.environment().put("FRESHET_STOREPASS", password);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.onExit().join().exitValue() != 0) {
-            throw new IOException("keytool " + command + " failed: " + said.strip());
+            throw new IOException("keytool " + command + " failed: " + output.strip());
         }
     }
 

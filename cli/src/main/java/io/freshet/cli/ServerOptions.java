@@ -4,7 +4,7 @@ package io.freshet.cli;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import io.freshet.recovery.AutoFormat;
 import io.freshet.recovery.AutoFormat.RestoreMode;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ServerOptions {
 
     /** @throws FreshetException INVALID, with the variables that set the keys in the message */
     ServerConfig config(ServerEnvironment environment, ImageConventions images) {
-        Map<String, String> values = new TreeMap<>(file == null ? Map.of() : SavedText.readProperties(file));
+        Map<String, String> values = new TreeMap<>(file == null ? Map.of() : TextFiles.readProperties(file));
         List<String> otherValues = new ArrayList<>(values.values());
         otherValues.addAll(overrides.values());
         Map<String, String> variables = fromEnvironment ? environment.variablesByKey(otherValues) : Map.of();

@@ -14,18 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a started server until the process is told to stop, or a part of it has failed for good; then stops it. A server
- * whose session has lapsed, after a pause or a lost network, is started anew in this process.
+ * Runs a started server until the process receives a stop signal or a component fails permanently, then stops it. A server whose session
+ * has expired, after a pause or a network outage, is restarted in this process.
  */
 final class ServerRun {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRun.class);
-    private static final int NOT_TOLD = -1;
+    private static final int NOT_REQUESTED = -1;
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(2);
     private static final Duration LAST_STOP_TIMEOUT = Duration.ofSeconds(30);
-    /** A store that is away holds up what is under way for as long as its requests are tried; nothing is served meanwhile. */
+    /** An unreachable store delays operations in progress for as long as its requests are retried. Nothing is served meanwhile. */
     private static final Duration STOP_BEFORE_REJOIN_TIMEOUT = Duration.ofMinutes(3);
 
-    private final CompletableFuture<Integer> told = new CompletableFuture<>();
+    private final CompletableFuture<Integer> requestedExit = new CompletableFuture<>();
     private volatile NodeServer running;
 
     private ServerRun(NodeServer server) {
@@ -46,7 +46,7 @@ final class ServerRun {
         Runtime.getRuntime().addShutdownHook(Threads.newThread("shutdown", this::stop));
         while (true) {
             NodeServer server = running;
-            CompletableFuture<Integer> ended = told.copy();
+            CompletableFuture<Integer> ended = requestedExit.copy();
             server.failure().thenAccept(reason -> ended.complete(1));
             int code = ended.join();
             if (code == 0) {
@@ -55,11 +55,11 @@ final class ServerRun {
             }
             boolean mayRejoin = server.mayRejoin();
             stopFailed(server, mayRejoin ? STOP_BEFORE_REJOIN_TIMEOUT : LAST_STOP_TIMEOUT);
-            if (!mayRejoin || told.isDone()) {
+            if (!mayRejoin || requestedExit.isDone()) {
                 return code;
             }
             LOG.info("Restarting to rejoin the cluster");
-            Optional<NodeServer> back = startAnew(again);
+            Optional<NodeServer> back = restart(again);
             if (back.isEmpty()) {
                 return 0;
             }
@@ -68,8 +68,8 @@ final class ServerRun {
         }
     }
 
-    /** Tries until the store and the quorum can be reached, or the process is told to stop, then empty. */
-    private Optional<NodeServer> startAnew(Supplier<NodeServer> again) {
+    /** Retries until the store and the quorum are reachable. Returns empty if the process receives a stop signal first. */
+    private Optional<NodeServer> restart(Supplier<NodeServer> again) {
         while (true) {
             try {
                 return Optional.of(again.get());
@@ -79,10 +79,10 @@ final class ServerRun {
                 }
                 LOG.warn("Restart failed, retrying in {} s: {}", RESTART_PAUSE.toSeconds(), e.getMessage());
             }
-            CompletableFuture<Integer> pause = told.copy();
-            if (pause.completeOnTimeout(NOT_TOLD, RESTART_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture<Integer> pause = requestedExit.copy();
+            if (pause.completeOnTimeout(NOT_REQUESTED, RESTART_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                             .join()
-                    != NOT_TOLD) {
+                    != NOT_REQUESTED) {
                 return Optional.empty();
             }
         }
@@ -90,7 +90,7 @@ final class ServerRun {
 
     private void stop() {
         LOG.info("Stopping");
-        told.complete(0);
+        requestedExit.complete(0);
         NodeServer server = running;
         if (closeWithin(server, server.closeTimeout())) {
             LOG.info("Stopped");
@@ -115,7 +115,7 @@ final class ServerRun {
 
     /** A failed part may hang while it is closed: the process ends all the same. */
     private void stopFailed(NodeServer server, Duration timeout) {
-        if (!closeWithin(server, timeout) && !told.isDone()) {
+        if (!closeWithin(server, timeout) && !requestedExit.isDone()) {
             LOG.error("The server did not shut down within {} s; halting the process", timeout.toSeconds());
             Runtime.getRuntime().halt(1);
         }

@@ -35,7 +35,7 @@ final class TrainCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("freshet-train");
         try {
             ServerConfig config = config(directory);
-            Formatting.format(config, MetadataFormat.newClusterId(Randomness.secure()));
+            NodeFormatter.format(config, MetadataFormat.newClusterId(Randomness.secure()));
             BrokerServer.start(config).close();
             return 0;
         } finally {

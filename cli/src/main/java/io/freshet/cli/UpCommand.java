@@ -6,8 +6,8 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.WalSettings;
-import io.freshet.cli.local.FleetRun;
-import io.freshet.command.local.Fleet;
+import io.freshet.cli.local.LocalClusterRunner;
+import io.freshet.command.local.LocalCluster;
 import io.freshet.command.local.LocalZones;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code freshet up}: one broker and voter on this machine, formatted by itself. */
+/** {@code freshet up}: runs one automatically formatted broker and voter on this machine. */
 @Command(
         name = "up",
         description =
@@ -156,30 +156,30 @@ final class UpCommand implements Callable<Integer> {
                             + " a cluster");
         }
         if (brokers != null) {
-            return new FleetRun(fleet(brokers), out).untilStopped();
+            return new LocalClusterRunner(cluster(brokers), out).untilStopped();
         }
         ServerConfig config = config();
         BrokerServer server = BrokerServer.startOrFormat(config);
         if (!server.origin().isEmpty()) {
             out.println(server.origin());
         }
-        String login = isSecure ? SecureDemo.in(data).clientFile().toString() : "";
-        printWelcome(out, config, server, login);
+        String authentication = isSecure ? SecureDemo.in(data).clientFile().toString() : "";
+        printWelcome(out, config, server, authentication);
         return ServerRun.untilStopped(server, () -> BrokerServer.start(config));
     }
 
     /** The local cluster of the data directory. Creates and formats the nodes that do not exist yet. */
-    Fleet fleet(int size) {
+    LocalCluster cluster(int size) {
         LocalZones wanted = zones == null ? LocalZones.NONE : LocalZones.parse(zones);
         if (zones != null && overrides.containsKey(ServerConfigs.BROKER_RACK_CONFIG)) {
             throw new FreshetException(
                     ErrorKind.INVALID, "--zones sets broker.rack for each broker: omit --override broker.rack");
         }
-        ParseResult said = spec.commandLine().getParseResult();
-        Fleet.FirstPorts ports = new Fleet.FirstPorts(
-                said.hasMatchedOption("--port") ? port : 0, said.hasMatchedOption("--http-port") ? httpPort : 0);
-        if (Fleet.isIn(data)) {
-            Fleet found = Fleet.read(data);
+        ParseResult parsed = spec.commandLine().getParseResult();
+        LocalCluster.FirstPorts ports = new LocalCluster.FirstPorts(
+                parsed.hasMatchedOption("--port") ? port : 0, parsed.hasMatchedOption("--http-port") ? httpPort : 0);
+        if (LocalCluster.isIn(data)) {
+            LocalCluster found = LocalCluster.read(data);
             int existing = found.nodes().size();
             if (size < existing) {
                 throw new FreshetException(
@@ -196,14 +196,14 @@ final class UpCommand implements Callable<Integer> {
         }
         Map<String, String> settings = given();
         if (!overrides.containsKey(FreshetKeys.METADATA_MIRROR)) {
-            settings.remove(FreshetKeys.METADATA_MIRROR); // a fleet's metadata are on several nodes
+            settings.remove(FreshetKeys.METADATA_MIRROR); // a local cluster's metadata is on several nodes
         }
-        return format(Fleet.create(data, size, ports, settings, wanted), 0);
+        return format(LocalCluster.create(data, size, ports, settings, wanted), 0);
     }
 
-    private static Fleet format(Fleet fleet, int formattedNodes) {
-        fleet.nodes().stream().skip(formattedNodes).forEach(node -> KafkaStorage.run(fleet.formatArguments(node)));
-        return fleet;
+    private static LocalCluster format(LocalCluster cluster, int formattedNodes) {
+        cluster.nodes().stream().skip(formattedNodes).forEach(node -> KafkaStorage.run(cluster.formatArguments(node)));
+        return cluster;
     }
 
     private ServerConfig config() {
@@ -215,7 +215,7 @@ final class UpCommand implements Callable<Integer> {
         return ServerConfig.forThisProcess(values);
     }
 
-    /** What the options say beyond the defaults. */
+    /** The settings with which the options override the defaults. */
     private Map<String, String> given() {
         Map<String, String> values = new LinkedHashMap<>();
         if (bucket != null) {
@@ -272,7 +272,7 @@ final class UpCommand implements Callable<Integer> {
         return String.join(", ", described) + defaultLane;
     }
 
-    /** A node whose data lives in the bucket alone is told where that is, if it is not where one would think. */
+    /** If a node's data is stored only in the bucket, prints its location when that may be unexpected. */
     private static void printDurability(PrintWriter out, ServerConfig config) {
         boolean isInStore = !config.wal().runs(WalKeys.BLOCK) && config.metadataMirror() == MirrorMode.SYNC;
         if (isInStore && config.isStoreInDataDirectory()) {
@@ -284,19 +284,20 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /** @param login the file that clients need; empty if they need none */
-    private static void printWelcome(PrintWriter out, ServerConfig config, BrokerServer server, String login) {
-        String bootstrap = server.bootstrap() + (login.isEmpty() ? "" : " --command-config " + login);
+    /** @param authentication the file that clients need; empty if they need none */
+    private static void printWelcome(PrintWriter out, ServerConfig config, BrokerServer server, String authentication) {
+        String bootstrap = server.bootstrap() + (authentication.isEmpty() ? "" : " --command-config " + authentication);
         out.println("Freshet is up (started in " + server.startMs() + " ms). Press Ctrl-C to stop.");
         out.println("  Kafka clients   " + server.bootstrap());
-        if (!login.isEmpty()) {
-            out.println("  their settings  " + login + " (TLS, user " + SecureDemo.USER + ")");
+        if (!authentication.isEmpty()) {
+            out.println("  their settings  " + authentication + " (TLS, user " + SecureDemo.USER + ")");
         }
         server.httpUrl().ifPresent(url -> {
             out.println("  console         " + url + "/"
-                    + (login.isEmpty()
+                    + (authentication.isEmpty()
                             ? ""
-                            : " (same user; password in " + Path.of(login).resolveSibling(SecureDemo.PASSWORD) + ")"));
+                            : " (same user; password in "
+                                    + Path.of(authentication).resolveSibling(SecureDemo.PASSWORD) + ")"));
             out.println("  health, metrics " + url + "/readyz  " + url + "/metrics");
         });
         server.registryUrl().ifPresent(url -> out.println("  schema registry " + url));

@@ -4,11 +4,11 @@ package io.freshet.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.inspect.BalancePages;
-import io.freshet.server.inspect.BalancePages.Amount;
-import io.freshet.server.inspect.BalancePages.Balance;
-import io.freshet.server.inspect.BalancePages.Broker;
-import io.freshet.server.inspect.BalancePages.Move;
+import io.freshet.server.inspect.BalanceResponses;
+import io.freshet.server.inspect.BalanceResponses.Amount;
+import io.freshet.server.inspect.BalanceResponses.Balance;
+import io.freshet.server.inspect.BalanceResponses.Broker;
+import io.freshet.server.inspect.BalanceResponses.Move;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +66,7 @@ class BalanceTextTest {
     @Test
     void thePageComesBackAsItWas() throws Exception {
         ObjectMapper json = new ObjectMapper();
-        assertThat(json.readValue(json.writeValueAsString(SKEWED), BalancePages.Balance.class))
+        assertThat(json.readValue(json.writeValueAsString(SKEWED), BalanceResponses.Balance.class))
                 .isEqualTo(SKEWED);
     }
 }

@@ -129,7 +129,7 @@ class ReleasedNamesIT {
             HttpPages pages = new HttpPages(server.httpAddress().orElseThrow(), HttpClient.newHttpClient());
             writeAndRead(server.bootstrap());
             for (String route : routes) {
-                // A page that asks the quorum may find it busy.
+                // An endpoint that queries the quorum may find it busy.
                 int status = Awaitility.await().until(() -> pages.get(route).statusCode(), code -> code < 500);
                 if (status == 200) {
                     found.add("route " + route);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.http.NodePage;
-import io.freshet.common.SavedText;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.http.NodeEndpoint;
+import io.freshet.common.TextFiles;
 import io.freshet.server.BrokerServer;
 import io.freshet.tables.cli.Catalogs;
 import io.freshet.tables.engine.catalog.Warehouse;
@@ -40,18 +40,20 @@ class SecureDemoTest {
         assertThat(Files.getPosixFilePermissions(again.clientFile()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         try (BrokerServer server = BrokerServer.startOrFormat(ServerConfig.forThisProcess(settings))) {
-            Map<String, Object> client = new HashMap<>(SavedText.readProperties(again.clientFile()));
+            Map<String, Object> client = new HashMap<>(TextFiles.readProperties(again.clientFile()));
             client.put("bootstrap.servers", server.bootstrap());
             try (Admin admin = Admin.create(client)) {
                 assertThat(admin.describeCluster().clusterId().get()).isEqualTo(server.clusterId());
             }
             assertThat(server.httpUrl().orElseThrow()).startsWith("https://localhost:");
-            String cluster = NodePage.get(
-                            "/api/cluster", List.of(server.httpUrl().get()), HttpLogin.of(again.clientFile()))
+            String cluster = NodeEndpoint.get(
+                            "/api/cluster",
+                            List.of(server.httpUrl().get()),
+                            HttpAuthenticationOptions.of(again.clientFile()))
                     .json();
             assertThat(cluster).contains(server.clusterId());
-            try (Warehouse tables =
-                    Warehouse.of(Catalogs.at(server.httpUrl().get(), HttpLogin.of(again.clientFile())))) {
+            try (Warehouse tables = Warehouse.of(
+                    Catalogs.at(server.httpUrl().get(), HttpAuthenticationOptions.of(again.clientFile())))) {
                 assertThat(tables.names()).isEmpty();
             }
             client.put(

@@ -3,7 +3,7 @@ package io.freshet.common;
 
 /** What the caller of a failed operation must do. Every {@link FreshetException} has exactly one kind. */
 public enum ErrorKind {
-    /** A peer, store or device does not answer now. Retry later; nothing is known to be wrong with the data. */
+    /** A peer, store or device is not responding. Retry later; there is no indication of a problem with the data. */
     UNAVAILABLE(true),
     /** A budget is used up (memory, WAL space, request rate). Slow down, then retry. */
     THROTTLED(true),

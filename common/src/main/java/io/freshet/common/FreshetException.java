@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one exception type. Its {@link #kind()} says what the caller must do; its message says what failed, with which
+ * The project's single exception type. Its {@link #kind()} determines what the caller must do. Its message states what failed, with which
  * values, and what to do next.
  */
 public final class FreshetException extends RuntimeException {
@@ -29,8 +29,8 @@ public final class FreshetException extends RuntimeException {
     }
 
     /**
-     * The FreshetException inside {@code error} after future wrappers are taken off; a task that a pool has refused becomes a
-     * {@link ErrorKind#THROTTLED} one, anything else an {@link ErrorKind#INTERNAL} one.
+     * Returns the FreshetException in {@code error} after removing future wrappers. A task rejected by a pool becomes
+     * {@link ErrorKind#THROTTLED}, and any other error becomes {@link ErrorKind#INTERNAL}.
      */
     public static FreshetException of(Throwable error) {
         Throwable cause = unwrap(error);

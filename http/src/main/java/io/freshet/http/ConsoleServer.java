@@ -44,7 +44,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final EventLoopGroup eventLoop = new NioEventLoopGroup(1, Threads.factory("freshet-console"));
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final WebRoutes routes;
-    /** Signing for a handshake takes milliseconds, in which the event loop answers others. It has no thread before the first one. */
+    /** Signing a handshake takes milliseconds, so it runs here while the event loop serves other clients. Threads start on first use. */
     private final ExecutorService handshakes =
             Threads.pool("freshet-console-handshakes", 1, 2 * MAX_ACTIVE_CONNECTIONS);
 
@@ -67,12 +67,12 @@ public final class ConsoleServer implements AutoCloseable {
 
     private ConsoleServer(String key, Address where, HealthSource health, WebRoutes routes) {
         this.routes = routes;
-        new HealthPages(health).addTo(routes);
+        new HealthEndpoints(health).addTo(routes);
         InetSocketAddress address = new InetSocketAddress(where.host, where.port);
         boolean isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
         HttpConnection.Shared shared = new HttpConnection.Shared(
                 routes,
-                new SiteCheck(isLoopback, where.hosts),
+                new CrossSiteCheck(isLoopback, where.hosts),
                 active,
                 new MemoryBudget(MAX_BODY_BYTES_TOGETHER),
                 new MemoryBudget(MAX_UNSENT_BYTES_TOGETHER),
@@ -99,7 +99,7 @@ public final class ConsoleServer implements AutoCloseable {
         Localhost.otherAddress(where.host, first)
                 .map(other -> bootstrap
                         .clone()
-                        .childAttr(Incoming.CLIENT_HOST, first.getAddress())
+                        .childAttr(IncomingRequest.CLIENT_HOST, first.getAddress())
                         .bind(other)
                         .awaitUninterruptibly())
                 .filter(ChannelFuture::isSuccess)
@@ -122,7 +122,7 @@ public final class ConsoleServer implements AutoCloseable {
         return new ConsoleServer(key, address, health, routes);
     }
 
-    /** Where other parts of the server add pages, also while it runs. */
+    /** The routes to which other components add endpoints, including at runtime. */
     public WebRoutes routes() {
         return routes;
     }

@@ -4,12 +4,12 @@ package io.freshet.http;
 import java.util.List;
 import java.util.Optional;
 
-/** What the health pages report. Called on the console's event loop: must not block. */
+/** The state that the health endpoints report. Called on the console's event loop; must not block. */
 public interface HealthSource {
     /** Why this process should get no traffic now, one short sentence each; empty when it is ready. */
     List<String> notReadyReasons();
 
-    /** False if this process cannot recover by itself and should be restarted. */
+    /** False if this process cannot recover automatically and should be restarted. */
     boolean isLive();
 
     /** Why this process is not live, if that is known. */

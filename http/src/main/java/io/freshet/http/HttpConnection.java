@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.http;
 
-import io.freshet.http.WebGate.Passage;
+import io.freshet.http.WebGate.Decision;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
@@ -51,7 +51,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      */
     record Shared(
             WebRoutes routes,
-            SiteCheck check,
+            CrossSiteCheck check,
             Connections connections,
             MemoryBudget bodies,
             MemoryBudget responses,
@@ -73,10 +73,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final List<Future<?>> timers = new ArrayList<>();
     private @Nullable ChannelHandlerContext context;
     private Phase phase = Phase.HEAD;
-    private Incoming head = Incoming.NONE;
+    private IncomingRequest head = IncomingRequest.NONE;
     private @Nullable RequestBody body;
     /** Sent after a small body has been skipped, which keeps the connection usable. */
-    private @Nullable WebReply deferredRefusal;
+    private @Nullable WebResponse deferredRejection;
 
     private boolean isRequestComplete;
     private boolean hasReadInput;
@@ -86,10 +86,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.decoder = decoder;
     }
 
-    /** Closes the connection immediately. An incomplete request gets {@code reply} first, as far as the socket takes it. */
-    void closeWith(WebReply reply) {
+    /** Closes the connection immediately. An incomplete request gets {@code response} first, as far as the socket takes it. */
+    void closeWith(WebResponse response) {
         if (phase == Phase.BODY || (phase == Phase.HEAD && decoder.isInRequest())) {
-            respond(Objects.requireNonNullElse(deferredRefusal, reply));
+            respond(Objects.requireNonNullElse(deferredRejection, response));
         }
         abort();
     }
@@ -139,14 +139,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void onHead(HttpRequest request) {
-        if (!Incoming.hasKnownFraming(request)) {
+        if (!IncomingRequest.hasKnownFraming(request)) {
             respond(Rejections.malformed(null));
             return;
         }
         try {
-            head = Incoming.parse(context(), request, shared.routes);
+            head = IncomingRequest.parse(context(), request, shared.routes);
         } catch (IllegalArgumentException e) {
-            head = Incoming.unparsed(request);
+            head = IncomingRequest.unparsed(request);
             respond(Rejections.MALFORMED_URL);
             return;
         }
@@ -155,33 +155,33 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         enter(Phase.GATE);
-        WebRequest asked = head.request();
-        await(this::admit, failure -> new Passage(asked, failure), this::onPassage);
+        WebRequest requested = head.request();
+        await(this::admit, failure -> new Decision(requested, failure), this::onPassage);
     }
 
-    private CompletionStage<Passage> admit() {
+    private CompletionStage<Decision> admit() {
         boolean isProbe = head.route().options().isProbe();
         shared.connections.recordRequest(context().channel(), isProbe);
-        Optional<WebReply> refusal = isProbe ? Optional.empty() : refusal();
-        return refusal.isPresent()
-                ? CompletableFuture.completedFuture(new Passage(head.request(), refusal.get()))
+        Optional<WebResponse> rejection = isProbe ? Optional.empty() : rejection();
+        return rejection.isPresent()
+                ? CompletableFuture.completedFuture(new Decision(head.request(), rejection.get()))
                 : head.route().gate().admit(head.request());
     }
 
-    private Optional<WebReply> refusal() {
+    private Optional<WebResponse> rejection() {
         return shared.check
-                .refusal(head.request())
+                .rejection(head.request())
                 .or(() -> shared.connections.beginRequest(this) ? Optional.empty() : Optional.of(Rejections.BUSY));
     }
 
-    private void onPassage(Passage passage) {
-        head = head.admittedAs(passage.request());
-        deferredRefusal = passage.refusal();
-        boolean isChunked = head.bodyBytes() == Incoming.CHUNKED;
+    private void onPassage(Decision decision) {
+        head = head.admittedAs(decision.request());
+        deferredRejection = decision.rejection();
+        boolean isChunked = head.bodyBytes() == IncomingRequest.CHUNKED;
         boolean isBodySkippable = head.bodyBytes() == 0
                 || (!isChunked && !head.expectsContinue() && head.bodyBytes() <= MemoryBudget.EXEMPT_BYTES);
-        if (deferredRefusal != null && !isBodySkippable) {
-            respond(deferredRefusal);
+        if (deferredRejection != null && !isBodySkippable) {
+            respond(deferredRejection);
         } else if (isRequestComplete) {
             onRequest();
         } else {
@@ -195,12 +195,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Runnable tooSlow = () -> respond(Rejections.SLOW_BODY);
             after(SLOW_SECONDS, this::markSlow);
             after(TIMEOUT_SECONDS, tooSlow);
-            if (deferredRefusal == null) {
+            if (deferredRejection == null) {
                 body = new RequestBody(shared.bodies.newShare(head.isAuthenticated(), tooSlow), maxBytes);
                 after(SLOW_SECONDS, body::markSlow);
             }
             if (head.expectsContinue()) {
-                context().writeAndFlush(ReplyWriter.continueResponse());
+                context().writeAndFlush(ResponseWriter.continueResponse());
             }
         }
         decoder.resume();
@@ -220,8 +220,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void onRequest() {
-        if (deferredRefusal != null) {
-            respond(deferredRefusal);
+        if (deferredRejection != null) {
+            respond(deferredRejection);
             return;
         }
         // The handler holds the body until it completes, even if the connection is closed before.
@@ -229,16 +229,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         body = null;
         WebRequest request = held == null ? head.request() : head.request().withBody(held.finish());
         enter(Phase.HANDLER);
-        await(() -> head.route().handler().answer(request), failure -> failure, reply -> {
+        await(() -> head.route().handler().handle(request), failure -> failure, response -> {
             if (held != null) {
                 held.release();
             }
-            respond(reply);
+            respond(response);
         });
     }
 
     /** Calls {@code next} exactly once, on the event loop, with the result of {@code step} or with what replaces a failure or a timeout. */
-    private <T> void await(Supplier<CompletionStage<T>> step, Function<WebReply, T> failed, Consumer<T> next) {
+    private <T> void await(Supplier<CompletionStage<T>> step, Function<WebResponse, T> failed, Consumer<T> next) {
         ChannelHandlerContext ctx = context();
         String operation = head.request().method() + " " + head.route().template();
         CompletableFuture<T> result = CompletableFuture.completedFuture(null)
@@ -271,7 +271,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void respond(WebReply reply) {
+    private void respond(WebResponse webResponse) {
         dropBody();
         if (phase == Phase.CLOSED) {
             return;
@@ -280,7 +280,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         enter(Phase.RESPONSE);
         shared.connections.endRequest(this);
         boolean isKeptAlive = head.isKeptAlive() && isRequestComplete && shared.connections.keepAlive(this);
-        FullHttpResponse response = encode(reply, wasHandled, isKeptAlive);
+        FullHttpResponse response = encode(webResponse, wasHandled, isKeptAlive);
         Optional<MemoryBudget.Share> share = reserve(response.content().readableBytes());
         if (share.isEmpty()) {
             response.release();
@@ -301,9 +301,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
-    private FullHttpResponse encode(WebReply reply, boolean wasHandled, boolean isKeptAlive) {
-        WebReply converted = shared.routes.converted(head.request(), reply);
-        return ReplyWriter.response(head, Rejections.withRetryAfter(converted, head, wasHandled), isKeptAlive);
+    private FullHttpResponse encode(WebResponse response, boolean wasHandled, boolean isKeptAlive) {
+        WebResponse converted = shared.routes.converted(head.request(), response);
+        return ResponseWriter.response(head, Rejections.withRetryAfter(converted, head, wasHandled), isKeptAlive);
     }
 
     private Optional<MemoryBudget.Share> reserve(int bytes) {
@@ -319,8 +319,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void onSent(boolean isKeptAlive) {
         if (isKeptAlive) {
             enter(Phase.HEAD);
-            head = Incoming.NONE;
-            deferredRefusal = null;
+            head = IncomingRequest.NONE;
+            deferredRejection = null;
             isRequestComplete = false;
             awaitHead();
             decoder.resume();

@@ -10,25 +10,25 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Tells who sends plain HTTP to a listener with TLS what to do, where TLS itself would only break off. Stands before TLS; confined to the
- * console's event loop.
+ * Returns instructions to a client that sends plain HTTP to a TLS listener, where TLS would only close the connection. Precedes the TLS
+ * handler; confined to the console's event loop.
  */
 final class PlainRequestNotice extends ChannelInboundHandlerAdapter {
     private static final String TEXT = "This port requires TLS; use https:// in the URL\n";
-    private static final byte[] ANSWER = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n"
+    private static final byte[] RESPONSE = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n"
                     + "Connection: close\r\nContent-Length: " + TEXT.length() + "\r\n\r\n" + TEXT)
             .getBytes(StandardCharsets.US_ASCII);
 
-    private boolean isTold;
+    private boolean isNotified;
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (isTold) {
+        if (isNotified) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof ByteBuf bytes && beginsWithMethod(bytes)) {
-            isTold = true;
+            isNotified = true;
             bytes.release();
-            ctx.writeAndFlush(Unpooled.wrappedBuffer(ANSWER)).addListener(ChannelFutureListener.CLOSE);
+            ctx.writeAndFlush(Unpooled.wrappedBuffer(RESPONSE)).addListener(ChannelFutureListener.CLOSE);
         } else {
             ctx.pipeline().remove(this); // later bytes are TLS, and may begin with any letter
             ctx.fireChannelRead(message);

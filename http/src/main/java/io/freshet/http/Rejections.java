@@ -6,19 +6,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The responses of the listener itself, for requests that are malformed or exceed a limit. */
 final class Rejections {
-    static final WebReply MALFORMED_URL = WebReply.text(400, "Malformed URL; check its percent-encoding");
-    static final WebReply SLOW_BODY = WebReply.text(408, "The request body arrived too slowly; retry");
-    static final WebReply SLOW_HEAD = WebReply.text(408, "The request headers arrived too slowly; retry");
-    static final WebReply BUSY = WebReply.text(503, "Too many concurrent requests; retry");
-    static final WebReply TOO_MANY_BODIES = WebReply.text(503, "Too many large requests in flight; retry");
-    static final WebReply TIMED_OUT =
-            WebReply.text(503, "The request timed out; if it modifies data, check whether it took effect");
-    static final WebReply INTERNAL_ERROR = WebReply.text(500, "Internal error; see the server log");
+    static final WebResponse MALFORMED_URL = WebResponse.text(400, "Malformed URL; check its percent-encoding");
+    static final WebResponse SLOW_BODY = WebResponse.text(408, "The request body arrived too slowly; retry");
+    static final WebResponse SLOW_HEAD = WebResponse.text(408, "The request headers arrived too slowly; retry");
+    static final WebResponse BUSY = WebResponse.text(503, "Too many concurrent requests; retry");
+    static final WebResponse TOO_MANY_BODIES = WebResponse.text(503, "Too many large requests in flight; retry");
+    static final WebResponse TIMED_OUT =
+            WebResponse.text(503, "The request timed out; if it modifies data, check whether it took effect");
+    static final WebResponse INTERNAL_ERROR = WebResponse.text(500, "Internal error; see the server log");
 
     private Rejections() {}
 
-    static WebReply malformed(@Nullable Throwable cause) {
-        return WebReply.text(
+    static WebResponse malformed(@Nullable Throwable cause) {
+        return WebResponse.text(
                 400,
                 cause instanceof TooLongFrameException
                         ? "The request exceeds the limit of " + RequestDecoder.MAX_LINE_BYTES
@@ -27,8 +27,8 @@ final class Rejections {
                         : "Malformed HTTP request");
     }
 
-    static WebReply bodyTooLarge(Incoming head) {
-        return WebReply.text(413, "The request body exceeds the limit of " + head.maxBodyBytes() + " bytes");
+    static WebResponse bodyTooLarge(IncomingRequest head) {
+        return WebResponse.text(413, "The request body exceeds the limit of " + head.maxBodyBytes() + " bytes");
     }
 
     /**
@@ -37,17 +37,19 @@ final class Rejections {
      *
      * @param wasHandled whether the request has reached its handler
      */
-    static WebReply withRetryAfter(WebReply reply, Incoming head, boolean wasHandled) {
+    static WebResponse withRetryAfter(WebResponse response, IncomingRequest head, boolean wasHandled) {
         boolean hadNoEffect =
                 !wasHandled || Route.READ_METHODS.contains(head.request().method());
-        boolean isRetriable = reply.status() == 429 || (reply.status() == 503 && hadNoEffect);
-        return isRetriable && !reply.headers().containsKey("Retry-After") ? reply.with("Retry-After", "1") : reply;
+        boolean isRetriable = response.status() == 429 || (response.status() == 503 && hadNoEffect);
+        return isRetriable && !response.headers().containsKey("Retry-After")
+                ? response.with("Retry-After", "1")
+                : response;
     }
 
     /** Replaces a response for which there is no memory. */
-    static WebReply tooManyResponses(Incoming head) {
+    static WebResponse tooManyResponses(IncomingRequest head) {
         return Route.READ_METHODS.contains(head.request().method())
-                ? WebReply.text(503, "Too many large responses in flight; retry")
-                : WebReply.text(503, "Too many large responses in flight; check whether the request took effect");
+                ? WebResponse.text(503, "Too many large responses in flight; retry")
+                : WebResponse.text(503, "Too many large responses in flight; check whether the request took effect");
     }
 }

@@ -20,7 +20,7 @@ public record Route(Set<String> methods, String template, WebGate gate, Options 
 
     /**
      * @param maxBodyBytes a larger body is rejected with 413
-     * @param isProbe whether the route serves probes, scrapers or static files. It is served during overload, and {@link SiteCheck} is skipped
+     * @param isProbe whether the route serves probes, scrapers or static files. It is served during overload, and {@link CrossSiteCheck} is skipped
      */
     public record Options(int maxBodyBytes, boolean isProbe) {
         /** The largest body that any route can accept. */

@@ -35,19 +35,19 @@ final class UiFiles {
             "svg", "image/svg+xml",
             "txt", "text/plain; charset=utf-8");
 
-    private final Map<String, WebReply> files = new HashMap<>();
+    private final Map<String, WebResponse> files = new HashMap<>();
 
     void addTo(WebRoutes routes) {
         WebRoute files = request ->
-                CompletableFuture.completedFuture(page(request).orElseGet(() -> WebReply.text(404, "Not found")));
+                CompletableFuture.completedFuture(page(request).orElseGet(() -> WebResponse.text(404, "Not found")));
         routes.add(Route.open("/", files));
         routes.add(Route.open("/ui/*", files));
     }
 
     /** The file at {@code path}; {@code /} is the page itself. */
-    Optional<WebReply> page(WebRequest request) {
+    Optional<WebResponse> page(WebRequest request) {
         String path = request.path().equals("/") ? INDEX : request.path();
-        WebReply file = files.get(path);
+        WebResponse file = files.get(path);
         if (file == null) {
             file = read(path);
             if (file == null) {
@@ -56,10 +56,10 @@ final class UiFiles {
             files.put(path, file);
         }
         boolean isKnown = Optional.ofNullable(file.headers().get("ETag")).equals(request.header("If-None-Match"));
-        return Optional.of(isKnown ? new WebReply(304, file.type(), file.headers(), new byte[0]) : file);
+        return Optional.of(isKnown ? new WebResponse(304, file.type(), file.headers(), new byte[0]) : file);
     }
 
-    private static @Nullable WebReply read(String path) {
+    private static @Nullable WebResponse read(String path) {
         Matcher name = NAME.matcher(path);
         String type = name.matches() ? TYPES.get(name.group(2)) : null;
         if (type == null) {
@@ -77,13 +77,13 @@ final class UiFiles {
                 headers.put("Content-Security-Policy", policy(new String(bytes, StandardCharsets.UTF_8)));
                 headers.put("Referrer-Policy", "no-referrer");
             }
-            return new WebReply(200, type, headers, bytes);
+            return new WebResponse(200, type, headers, bytes);
         } catch (IOException e) {
             throw new FreshetException(ErrorKind.INTERNAL, "Cannot read the resource " + path, e);
         }
     }
 
-    /** Nothing from elsewhere, and no script in the page but the map of its modules' names. */
+    /** Allows no external resources, and no inline script except the import map. */
     private static String policy(String page) {
         Matcher map = IMPORT_MAP.matcher(page);
         String allowed = map.find() ? " 'sha256-" + digest(map.group(1).getBytes(StandardCharsets.UTF_8)) + "'" : "";

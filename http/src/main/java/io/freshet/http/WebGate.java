@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface WebGate {
     /** Admits every request without authentication. */
-    WebGate OPEN = request -> CompletableFuture.completedFuture(Passage.of(request));
+    WebGate OPEN = request -> CompletableFuture.completedFuture(Decision.of(request));
 
     /** May complete on any thread. */
-    CompletionStage<Passage> admit(WebRequest request);
+    CompletionStage<Decision> admit(WebRequest request);
 
     /**
      * @param request as the handler receives it, with the authenticated user
-     * @param refusal the response if the request is rejected
+     * @param rejection the response if the request is rejected
      */
-    record Passage(WebRequest request, @Nullable WebReply refusal) {
-        public static Passage of(WebRequest request) {
-            return new Passage(request, null);
+    record Decision(WebRequest request, @Nullable WebResponse rejection) {
+        public static Decision of(WebRequest request) {
+            return new Decision(request, null);
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param parameters of the query, decoded; the first value of a repeated parameter
  * @param headers by lower-case name; the first value of a repeated header
  * @param body empty if there is none, and in a {@link WebGate}; the handler may keep it
- * @param visitor the sender
+ * @param client the sender
  */
 public record WebRequest(
         String method,
@@ -31,7 +31,7 @@ public record WebRequest(
         Map<String, String> parameters,
         Map<String, String> headers,
         byte[] body,
-        Visitor visitor) {
+        RemoteClient client) {
 
     /** A request whose path needs no encoding. */
     public WebRequest(
@@ -41,18 +41,18 @@ public record WebRequest(
             Map<String, String> parameters,
             Map<String, String> headers,
             byte[] body,
-            Visitor visitor) {
-        this(method, path, path, "", variables, parameters, headers, body, visitor);
+            RemoteClient client) {
+        this(method, path, path, "", variables, parameters, headers, body, client);
     }
 
     /** The same request, authenticated as {@code user}. */
     public WebRequest from(Principal user) {
-        Visitor authenticated = new Visitor(visitor.address(), visitor.tls(), user);
+        RemoteClient authenticated = new RemoteClient(client.address(), client.tls(), user);
         return new WebRequest(method, path, rawPath, rawQuery, variables, parameters, headers, body, authenticated);
     }
 
     WebRequest withBody(byte[] bytes) {
-        return new WebRequest(method, path, rawPath, rawQuery, variables, parameters, headers, bytes, visitor);
+        return new WebRequest(method, path, rawPath, rawQuery, variables, parameters, headers, bytes, client);
     }
 
     /** @throws IllegalArgumentException if the route's template has no such variable */

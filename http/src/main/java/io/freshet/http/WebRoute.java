@@ -7,5 +7,5 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface WebRoute {
     /** May complete on any thread. A failure is logged and results in a 500 response without details. */
-    CompletionStage<WebReply> answer(WebRequest request);
+    CompletionStage<WebResponse> handle(WebRequest request);
 }

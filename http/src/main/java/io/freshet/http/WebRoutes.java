@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 public final class WebRoutes {
     private final Route unmatched;
     private volatile List<Entry> entries = List.of();
-    private volatile BiFunction<WebRequest, WebReply, WebReply> errorConverter = (request, reply) -> reply;
+    private volatile BiFunction<WebRequest, WebResponse, WebResponse> errorConverter = (request, response) -> response;
 
     private record Entry(PathTemplate template, Route route) {}
 
@@ -28,7 +28,7 @@ public final class WebRoutes {
 
     /** A router that responds to unknown paths with 404. */
     public WebRoutes() {
-        this(WebGate.OPEN, request -> CompletableFuture.completedFuture(WebReply.text(404, "Not found")));
+        this(WebGate.OPEN, request -> CompletableFuture.completedFuture(WebResponse.text(404, "Not found")));
     }
 
     /** A router that passes requests for unknown paths through {@code gate} to {@code handler}. */
@@ -53,12 +53,12 @@ public final class WebRoutes {
     }
 
     /** Passes every response through {@code converter}, so that it can put the listener's plain-text errors into the format of a protocol. */
-    public void convertErrorsWith(BiFunction<WebRequest, WebReply, WebReply> converter) {
+    public void convertErrorsWith(BiFunction<WebRequest, WebResponse, WebResponse> converter) {
         errorConverter = converter;
     }
 
-    WebReply converted(WebRequest request, WebReply reply) {
-        return errorConverter.apply(request, reply);
+    WebResponse converted(WebRequest request, WebResponse response) {
+        return errorConverter.apply(request, response);
     }
 
     /** All routes that have been added. */
@@ -82,8 +82,8 @@ public final class WebRoutes {
 
     private static Route methodNotAllowed(Set<String> methods) {
         String allowed = String.join(", ", methods);
-        WebReply reply =
-                WebReply.text(405, "Method not allowed; use " + allowed).with("Allow", allowed);
-        return Route.open("/*", request -> CompletableFuture.completedFuture(reply));
+        WebResponse response =
+                WebResponse.text(405, "Method not allowed; use " + allowed).with("Allow", allowed);
+        return Route.open("/*", request -> CompletableFuture.completedFuture(response));
     }
 }

@@ -47,8 +47,8 @@ class ConsoleServerTest {
         WebRoutes routes = new WebRoutes();
         routes.add(Route.open(
                 "/metrics",
-                request -> CompletableFuture.completedFuture(new WebReply(
-                        200, WebReply.PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)))));
+                request -> CompletableFuture.completedFuture(new WebResponse(
+                        200, WebResponse.PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)))));
         return ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", port, null), health, routes);
     }
 
@@ -70,9 +70,9 @@ class ConsoleServerTest {
         assertThat(send("GET", "/readyz").statusCode()).isEqualTo(200);
         assertThat(send("GET", "/readyz").body()).isEqualTo("ok\n");
         health.reasons = List.of("the WAL is being replayed", "no leader of the quorum");
-        HttpResponse<String> answer = send("GET", "/readyz?verbose");
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).isEqualTo("the WAL is being replayed\nno leader of the quorum\n");
+        HttpResponse<String> response = send("GET", "/readyz?verbose");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).isEqualTo("the WAL is being replayed\nno leader of the quorum\n");
     }
 
     @Test
@@ -85,9 +85,9 @@ class ConsoleServerTest {
     @Test
     void metricsAreInPrometheusText() throws Exception {
         meters.counter("freshet.test.count").increment(3);
-        HttpResponse<String> answer = send("GET", "/metrics");
-        assertThat(answer.body()).contains("freshet_test_count_total 3.0");
-        assertThat(answer.headers().firstValue("Content-Type"))
+        HttpResponse<String> response = send("GET", "/metrics");
+        assertThat(response.body()).contains("freshet_test_count_total 3.0");
+        assertThat(response.headers().firstValue("Content-Type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain; version=0.0.4"));
     }
 
@@ -97,7 +97,7 @@ class ConsoleServerTest {
     }
 
     @Test
-    void otherPathsAndMethodsAreRefused() throws Exception {
+    void otherPathsAndMethodsAreRejected() throws Exception {
         assertThat(send("GET", "/etc/passwd").statusCode()).isEqualTo(404);
         HttpResponse<String> post = send("POST", "/metrics");
         assertThat(post.statusCode()).isEqualTo(405);
@@ -113,23 +113,23 @@ class ConsoleServerTest {
             throw new IllegalStateException("no metrics");
         })) {
             URI uri = URI.create("http://127.0.0.1:" + failing.boundPort() + "/metrics");
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.statusCode()).isEqualTo(500);
-            assertThat(answer.body()).doesNotContain("no metrics");
+            assertThat(response.statusCode()).isEqualTo(500);
+            assertThat(response.body()).doesNotContain("no metrics");
         }
     }
 
     @Test
     void requestsThatAreNoHttpOrTooLongAreClosed() throws Exception {
-        assertThat(rawAnswer("\0\0\0\1garbage\r\n\r\n")).startsWith("HTTP/1.1 400");
-        assertThat(rawAnswer("GET /" + "x".repeat(100_000) + " HTTP/1.1\r\n\r\n"))
+        assertThat(rawResponse("\0\0\0\1garbage\r\n\r\n")).startsWith("HTTP/1.1 400");
+        assertThat(rawResponse("GET /" + "x".repeat(100_000) + " HTTP/1.1\r\n\r\n"))
                 .startsWith("HTTP/1.1 400");
-        assertThat(rawAnswer("POST / HTTP/1.1\r\nContent-Length: 5000000\r\n\r\n"))
+        assertThat(rawResponse("POST / HTTP/1.1\r\nContent-Length: 5000000\r\n\r\n"))
                 .startsWith("HTTP/1.1 413");
     }
 
-    private String rawAnswer(String request) throws IOException {
+    private String rawResponse(String request) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", server.boundPort())) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
@@ -145,11 +145,11 @@ class ConsoleServerTest {
             byte[] request = "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
             for (int i = 0; i < 3; i++) {
                 socket.getOutputStream().write(request);
-                StringBuilder answer = new StringBuilder();
-                while (!answer.toString().endsWith("ok\n")) {
-                    answer.append((char) socket.getInputStream().read());
+                StringBuilder response = new StringBuilder();
+                while (!response.toString().endsWith("ok\n")) {
+                    response.append((char) socket.getInputStream().read());
                 }
-                assertThat(answer).startsWith("HTTP/1.1 200 OK");
+                assertThat(response).startsWith("HTTP/1.1 200 OK");
             }
             server.close();
             assertThat(socket.getInputStream().read()).isEqualTo(-1);

@@ -35,13 +35,13 @@ class HttpConnectionTest {
     private final MemoryBudget responses = new MemoryBudget(100_000);
     private final HttpConnection.Shared shared = new HttpConnection.Shared(
             routes,
-            new SiteCheck(false, AllowedHosts.LOCAL),
+            new CrossSiteCheck(false, AllowedHosts.LOCAL),
             new Connections(100),
             bodies,
             responses,
             new MemoryBudget(0));
     private final List<Client> clients = new ArrayList<>();
-    private final CompletableFuture<WebReply> pendingReply = new CompletableFuture<>();
+    private final CompletableFuture<WebResponse> pendingReply = new CompletableFuture<>();
     private final CompletableFuture<Void> pendingGate = new CompletableFuture<>();
     private int handled;
 
@@ -96,20 +96,20 @@ class HttpConnectionTest {
 
     @BeforeEach
     void addRoutes() {
-        WebRoute length = request -> completedFuture(WebReply.text(200, "length " + request.body().length));
-        WebRoute large = request -> completedFuture(WebReply.text(200, "x".repeat(LARGE)));
+        WebRoute length = request -> completedFuture(WebResponse.text(200, "length " + request.body().length));
+        WebRoute large = request -> completedFuture(WebResponse.text(200, "x".repeat(LARGE)));
         add("/small", WebGate.OPEN, length);
         add("/large", WebGate.OPEN, large);
-        add("/user", request -> completedFuture(WebGate.Passage.of(request.from(() -> "alice"))), large);
-        add("/denied", request -> completedFuture(new WebGate.Passage(request, WebReply.text(401, "no"))), length);
-        add("/slow-gate", request -> pendingGate.thenApply(done -> WebGate.Passage.of(request)), length);
+        add("/user", request -> completedFuture(WebGate.Decision.of(request.from(() -> "alice"))), large);
+        add("/denied", request -> completedFuture(new WebGate.Decision(request, WebResponse.text(401, "no"))), length);
+        add("/slow-gate", request -> pendingGate.thenApply(done -> WebGate.Decision.of(request)), length);
         add("/slow-handler", WebGate.OPEN, request -> pendingReply);
     }
 
     private void add(String path, WebGate gate, WebRoute handler) {
         routes.add(new Route(Set.of("GET", "POST"), path, gate, new Route.Options(LARGE, false), request -> {
             handled++;
-            return handler.answer(request);
+            return handler.handle(request);
         }));
     }
 
@@ -269,7 +269,7 @@ class HttpConnectionTest {
     @Test
     void aLargeResponseMayTakeLongerThanTheTimeout() {
         String text = "x".repeat(2 * TIMEOUT_SECONDS * HttpConnection.MIN_BYTES_PER_SECOND);
-        add("/huge", WebGate.OPEN, request -> completedFuture(WebReply.text(200, text)));
+        add("/huge", WebGate.OPEN, request -> completedFuture(WebResponse.text(200, text)));
         Client client = new Client().stalled().send("GET /huge HTTP/1.1\r\n\r\n");
 
         assertThat(client.pass(2 * TIMEOUT_SECONDS - 1).channel.isOpen()).isTrue();
@@ -287,7 +287,7 @@ class HttpConnectionTest {
 
     @Test
     void aScraperIsServedWhileOthersHoldAllResponseMemory() {
-        routes.add(Route.open("/metrics", request -> completedFuture(WebReply.text(200, "x".repeat(LARGE)))));
+        routes.add(Route.open("/metrics", request -> completedFuture(WebResponse.text(200, "x".repeat(LARGE)))));
         new Client().stalled().send(GET_LARGE);
         assertThat(new Client().send("GET /metrics HTTP/1.1\r\n\r\n").received())
                 .startsWith("HTTP/1.1 200");
@@ -295,7 +295,7 @@ class HttpConnectionTest {
 
     @Test
     void onlyARequestWithoutEffectGetsRetryAfter() {
-        add("/unavailable", WebGate.OPEN, request -> completedFuture(WebReply.text(503, "outcome unknown")));
+        add("/unavailable", WebGate.OPEN, request -> completedFuture(WebResponse.text(503, "outcome unknown")));
         assertThat(new Client().send("GET /unavailable HTTP/1.1\r\n\r\n").received())
                 .contains("Retry-After");
         assertThat(new Client().send(post("/unavailable", 1, 1)).received())

@@ -35,7 +35,7 @@ class OverloadTest {
     private final Connections connections = new Connections(MAX_ACTIVE);
     private final HttpConnection.Shared shared = new HttpConnection.Shared(
             routes,
-            new SiteCheck(false, AllowedHosts.LOCAL),
+            new CrossSiteCheck(false, AllowedHosts.LOCAL),
             connections,
             new MemoryBudget(0),
             new MemoryBudget(0),
@@ -44,12 +44,12 @@ class OverloadTest {
     private final ConnectionQueue queue = new ConnectionQueue(
             MAX_OPEN, connections, routes, new HttpProtocol(shared, null, Runnable::run), listener.eventLoop());
     private final List<EmbeddedChannel> clients = new ArrayList<>();
-    private final CompletableFuture<WebReply> blocked = new CompletableFuture<>();
+    private final CompletableFuture<WebResponse> blocked = new CompletableFuture<>();
     private int handled;
 
     @BeforeEach
     void addRoutes() {
-        WebRoute ok = request -> completedFuture(WebReply.text(200, "ok"));
+        WebRoute ok = request -> completedFuture(WebResponse.text(200, "ok"));
         routes.add(Route.open("/livez", ok));
         routes.add(new Route(Set.of("GET"), "/quick", WebGate.OPEN, Route.Options.DEFAULT, ok));
         routes.add(new Route(Set.of("POST"), "/blocked", WebGate.OPEN, Route.Options.DEFAULT, request -> {
@@ -123,7 +123,7 @@ class OverloadTest {
         assertThat(queue.waitingCount()).isEqualTo(50 - handled);
         assertThatAProbeIsServed();
 
-        blocked.complete(WebReply.text(200, "done"));
+        blocked.complete(WebResponse.text(200, "done"));
         pass(0);
         assertThat(burst).allSatisfy(client -> assertThat(received(client)).startsWith(OK));
         assertThat(connections.rejectedCount()).isZero();

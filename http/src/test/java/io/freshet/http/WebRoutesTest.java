@@ -45,7 +45,7 @@ class WebRoutesTest {
                         template,
                         WebGate.OPEN,
                         new Route.Options(2_000_000, false),
-                        request -> CompletableFuture.completedFuture(WebReply.text(
+                        request -> CompletableFuture.completedFuture(WebResponse.text(
                                         200,
                                         request.method() + " " + new TreeMap<>(request.variables()).values() + " "
                                                 + request.parameters() + " " + request.body().length)
@@ -54,7 +54,8 @@ class WebRoutesTest {
 
     private void addNamed(String template) {
         server.routes()
-                .add(Route.open(template, request -> CompletableFuture.completedFuture(WebReply.text(200, template))));
+                .add(Route.open(
+                        template, request -> CompletableFuture.completedFuture(WebResponse.text(200, template))));
     }
 
     @AfterEach
@@ -62,7 +63,7 @@ class WebRoutesTest {
         server.close();
     }
 
-    private String answer(String line, String headers, String body) throws IOException {
+    private String response(String line, String headers, String body) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", server.boundPort())) {
             socket.setSoTimeout(10_000);
             String request = line + " HTTP/1.1\r\nConnection: close\r\n" + headers + "\r\n" + body;
@@ -74,20 +75,20 @@ class WebRoutesTest {
     @Test
     void aRouteGetsNamesParametersHeadersAndBody() throws Exception {
         String body = "x".repeat(1_500_000);
-        assertThat(answer(
+        assertThat(response(
                         "POST /echo/a%2Fb/c%20d+e?q=1%262",
                         "Host: localhost\r\nx-kind: test\r\nContent-Length: " + body.length() + "\r\n", body))
                 .startsWith("HTTP/1.1 200")
                 .containsIgnoringCase("x-kind: test")
                 .endsWith("POST [a/b, c d+e] {q=1&2} 1500000\n");
-        assertThat(answer("DELETE /echo", "Host: localhost\r\n", "")).endsWith("DELETE [] {} 0\n");
+        assertThat(response("DELETE /echo", "Host: localhost\r\n", "")).endsWith("DELETE [] {} 0\n");
     }
 
     @Test
-    void whatIsTooLongIsRefusedAlsoInChunks() throws Exception {
-        assertThat(answer("POST /echo", "Host: localhost\r\nContent-Length: 2000001\r\n", ""))
+    void whatIsTooLongIsRejectedAlsoInChunks() throws Exception {
+        assertThat(response("POST /echo", "Host: localhost\r\nContent-Length: 2000001\r\n", ""))
                 .startsWith("HTTP/1.1 413");
-        assertThat(answer(
+        assertThat(response(
                         "POST /other",
                         "Host: localhost\r\nTransfer-Encoding: chunked\r\n",
                         "800\r\n" + "x".repeat(2048) + "\r\n0\r\n\r\n"))
@@ -96,35 +97,35 @@ class WebRoutesTest {
 
     @Test
     void onlyTheMethodsOfARouteReachIt() throws Exception {
-        assertThat(answer("PUT /echo", "Host: localhost\r\n", ""))
+        assertThat(response("PUT /echo", "Host: localhost\r\n", ""))
                 .startsWith("HTTP/1.1 405")
                 .containsIgnoringCase("allow: DELETE, GET, POST");
-        assertThat(answer("GET /echoes", "Host: localhost\r\n", "")).startsWith("HTTP/1.1 404");
+        assertThat(response("GET /echoes", "Host: localhost\r\n", "")).startsWith("HTTP/1.1 404");
     }
 
     @Test
     void otherWebSitesReadAndChangeNothing() throws Exception {
-        assertThat(answer("GET /echo", "Host: other.example:8080\r\n", ""))
+        assertThat(response("GET /echo", "Host: other.example:8080\r\n", ""))
                 .startsWith("HTTP/1.1 403")
                 .contains("http.allowed.hosts");
-        assertThat(answer("POST /echo", "Host: localhost:1\r\nOrigin: http://other.example\r\n", ""))
+        assertThat(response("POST /echo", "Host: localhost:1\r\nOrigin: http://other.example\r\n", ""))
                 .startsWith("HTTP/1.1 403");
-        assertThat(answer("POST /echo", "Host: localhost:1\r\nOrigin: http://localhost:1\r\n", ""))
+        assertThat(response("POST /echo", "Host: localhost:1\r\nOrigin: http://localhost:1\r\n", ""))
                 .startsWith("HTTP/1.1 200");
         String behindProxy = "Host: localhost:1\r\nOrigin: https://kafka.example\r\n";
-        assertThat(answer("POST /echo", behindProxy + "Sec-Fetch-Site: same-origin\r\n", ""))
+        assertThat(response("POST /echo", behindProxy + "Sec-Fetch-Site: same-origin\r\n", ""))
                 .startsWith("HTTP/1.1 200");
-        assertThat(answer("POST /echo", behindProxy + "X-Forwarded-Host: kafka.example\r\n", ""))
+        assertThat(response("POST /echo", behindProxy + "X-Forwarded-Host: kafka.example\r\n", ""))
                 .startsWith("HTTP/1.1 200");
-        assertThat(answer("POST /echo", behindProxy + "Sec-Fetch-Site: same-site\r\n", ""))
+        assertThat(response("POST /echo", behindProxy + "Sec-Fetch-Site: same-site\r\n", ""))
                 .startsWith("HTTP/1.1 403");
-        assertThat(answer("GET /echo", "Host: [::1]:8080\r\n", "")).startsWith("HTTP/1.1 200");
-        assertThat(answer("GET /livez", "Host: probe.example\r\n", "")).startsWith("HTTP/1.1 200");
+        assertThat(response("GET /echo", "Host: [::1]:8080\r\n", "")).startsWith("HTTP/1.1 200");
+        assertThat(response("GET /livez", "Host: probe.example\r\n", "")).startsWith("HTTP/1.1 200");
     }
 
     @Test
     void thePageAllowsNothingFromElsewhereAndIsNotSentTwice() throws Exception {
-        String page = answer("GET /", "Host: localhost\r\n", "");
+        String page = response("GET /", "Host: localhost\r\n", "");
         assertThat(page)
                 .contains("default-src 'none'", "frame-ancestors 'none'")
                 .doesNotContain("unsafe");
@@ -132,11 +133,11 @@ class WebRoutesTest {
                 .filter(line -> line.toLowerCase(java.util.Locale.ROOT).startsWith("etag: "))
                 .findFirst()
                 .orElseThrow();
-        assertThat(answer("GET /", "Host: localhost\r\nIf-None-Match: " + tag.substring(6) + "\r\n", ""))
+        assertThat(response("GET /", "Host: localhost\r\nIf-None-Match: " + tag.substring(6) + "\r\n", ""))
                 .startsWith("HTTP/1.1 304");
-        assertThat(answer("GET /ui/../ConsoleServer.class", "Host: localhost\r\n", ""))
+        assertThat(response("GET /ui/../ConsoleServer.class", "Host: localhost\r\n", ""))
                 .startsWith("HTTP/1.1 404");
-        assertThat(answer("GET /ui/%2e%2e/package-info.class", "Host: localhost\r\n", ""))
+        assertThat(response("GET /ui/%2e%2e/package-info.class", "Host: localhost\r\n", ""))
                 .startsWith("HTTP/1.1 404");
     }
 
@@ -159,26 +160,26 @@ class WebRoutesTest {
     void theMostSpecificTemplateWinsInAnyOrderOfRegistration() throws Exception {
         List.of("/t/*", "/t/{name}", "/t/{name}/metrics", "/t/metrics", "/t").forEach(this::addNamed);
 
-        assertThat(answer("GET /t", "", "")).endsWith("\n/t\n");
-        assertThat(answer("GET /t/", "", "")).endsWith("\n/t\n");
-        assertThat(answer("GET /t/metrics", "", "")).endsWith("\n/t/metrics\n");
-        assertThat(answer("GET /t/%6detrics", "", "")).endsWith("\n/t/metrics\n");
-        assertThat(answer("GET /t/a%2Fmetrics", "", "")).endsWith("\n/t/{name}\n");
-        assertThat(answer("GET /t/a/metrics", "", "")).endsWith("\n/t/{name}/metrics\n");
-        assertThat(answer("GET /t//metrics", "", "")).endsWith("\n/t/*\n");
-        assertThat(answer("GET /t/a/b/c", "", "")).endsWith("\n/t/*\n");
+        assertThat(response("GET /t", "", "")).endsWith("\n/t\n");
+        assertThat(response("GET /t/", "", "")).endsWith("\n/t\n");
+        assertThat(response("GET /t/metrics", "", "")).endsWith("\n/t/metrics\n");
+        assertThat(response("GET /t/%6detrics", "", "")).endsWith("\n/t/metrics\n");
+        assertThat(response("GET /t/a%2Fmetrics", "", "")).endsWith("\n/t/{name}\n");
+        assertThat(response("GET /t/a/metrics", "", "")).endsWith("\n/t/{name}/metrics\n");
+        assertThat(response("GET /t//metrics", "", "")).endsWith("\n/t/*\n");
+        assertThat(response("GET /t/a/b/c", "", "")).endsWith("\n/t/*\n");
     }
 
     @Test
     void theGateOfTheMatchedRouteDecidesForEverySpellingOfItsPath() throws Exception {
         WebGate closed = request -> CompletableFuture.completedFuture(
-                new WebGate.Passage(request, WebReply.text(403, "denied " + request.variable("name"))));
+                new WebGate.Decision(request, WebResponse.text(403, "denied " + request.variable("name"))));
         server.routes().add(new Route(Route.READ_METHODS, "/secret/{name}", closed, Route.Options.DEFAULT, request -> {
             throw new AssertionError("The handler of a rejected request was called");
         }));
 
         for (String path : List.of("/secret/a", "/%73ecret/a", "/secret/%61", "/secret/a/")) {
-            assertThat(answer("GET " + path, "", ""))
+            assertThat(response("GET " + path, "", ""))
                     .as(path)
                     .startsWith("HTTP/1.1 403")
                     .endsWith("denied a\n");
@@ -188,7 +189,7 @@ class WebRoutesTest {
     @Test
     void aMalformedUrlIsABadRequest() throws Exception {
         for (String url : List.of("/echo/%zz/b", "/echo/a/%", "/echo?q=%zz", "*")) {
-            assertThat(answer("GET " + url, "", "")).as(url).startsWith("HTTP/1.1 400");
+            assertThat(response("GET " + url, "", "")).as(url).startsWith("HTTP/1.1 400");
         }
     }
 }

@@ -53,12 +53,12 @@ import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Commands to the quorum, in Kafka's own message types where Kafka has the operation. A future completes when the
- * command is committed and applied on this node; per-item failures are inside the result with Kafka's error codes. It
- * fails with UNAVAILABLE (no active controller was found; nothing was done), THROTTLED (too much waits), FENCED (old broker
- * epoch), INVALID (also: the active controller's version does not know the command) or INDETERMINATE (whether it was done
- * is not known: leadership or an answer was lost, or this node has not applied it in time). From a node that does not lead,
- * commands whose repeat does no harm are repeated instead; creating, deleting and altering topics and configurations is not.
+ * Commands to the quorum, using Kafka's message types where Kafka has the operation. A future completes when the command is committed and
+ * applied on this node; the result holds per-item failures as Kafka error codes. The future fails with UNAVAILABLE (no active controller
+ * was found; nothing was done), THROTTLED (too many pending commands), FENCED (stale broker epoch), INVALID (also if the active
+ * controller's version does not support the command) or INDETERMINATE (the outcome is unknown: leadership or a response was lost, or this
+ * node did not apply the command in time). A node that is not the leader instead retries commands that are safe to retry. It does not retry
+ * those that create, delete or alter topics and configurations.
  */
 public interface ClusterController extends StateQueries {
     /** Makes topics and their streams; manual assignments and replication factors are accepted, owners are placed evenly. */
@@ -99,7 +99,7 @@ public interface ClusterController extends StateQueries {
         return submit(AclCommandTypes.CREATE_ACLS, request);
     }
 
-    /** Deletes the ACLs that the filters match, and answers with them. */
+    /** Deletes the ACLs that match the filters and returns them. */
     default CompletableFuture<DeleteAclsResponseData> deleteAcls(DeleteAclsRequestData request) {
         return submit(AclCommandTypes.DELETE_ACLS, request);
     }
@@ -109,7 +109,7 @@ public interface ClusterController extends StateQueries {
         return submit(QuotaCommandTypes.ALTER_CLIENT_QUOTAS, request);
     }
 
-    /** Adds, changes and deletes credentials of users that log in by SCRAM, each user by itself. */
+    /** Adds, changes and deletes SCRAM credentials. Each user succeeds or fails independently. */
     default CompletableFuture<AlterUserScramCredentialsResponseData> alterScramCredentials(
             AlterUserScramCredentialsRequestData request) {
         return submit(UserCommandTypes.ALTER_SCRAM_CREDENTIALS, request);
@@ -121,15 +121,15 @@ public interface ClusterController extends StateQueries {
     }
 
     /**
-     * Registers one process as broker {@code registration.brokerId()} under a new broker epoch: fences an older process of
-     * that id and gives every partition it owns a new leader epoch. The broker is fenced, which keeps clients and new
-     * partitions away, until a {@link #heartbeat} says that it is ready. Its session begins now.
+     * Registers one process as broker {@code registration.brokerId()} under a new broker epoch: fences an older process of that id and
+     * gives every partition it owns a new leader epoch. The broker stays fenced, and so gets no clients or new partitions, until a
+     * {@link #heartbeat} reports that it is ready. Its session begins now.
      */
     default CompletableFuture<RegisteredBroker> registerBroker(BrokerSpec registration) {
         return submit(BrokerCommandTypes.REGISTER_BROKER, registration);
     }
 
-    /** Tells what a controller's process knows, once for each start; a repeat is without effect. */
+    /** Reports what a controller process supports, once per start. Idempotent. */
     default CompletableFuture<Void> registerController(ControllerSpec registration) {
         return run(FeatureCommandTypes.REGISTER_CONTROLLER, registration);
     }
@@ -143,42 +143,47 @@ public interface ClusterController extends StateQueries {
     }
 
     /**
-     * Raises levels of features, all of those named or none; the answer says why not: a node that is too old, a level that is
-     * lower than the present one, a feature that cannot be changed.
+     * Upgrades either all of the given features or none. The result gives the reason for a failure: a node is too old, a level is below the
+     * current one, or a feature cannot be changed.
      */
     default CompletableFuture<ApiError> updateFeatures(UpdateFeaturesRequestData request) {
         return submit(FeatureCommandTypes.UPDATE_FEATURES, request);
     }
 
     /**
-     * Prolongs a broker's session. UNAVAILABLE if this node does not lead; FENCED if the registration is not the newest. The
-     * answer says if its session was over before this call: then its process has to register anew. Completes when what
-     * follows from it (unfencing, controlled shutdown) is committed and applied here; otherwise it does not wait for other
-     * commands. May be repeated.
+     * Extends a broker's session. Fails with UNAVAILABLE if this node is not the leader, and with FENCED if the registration is not the
+     * latest. The response indicates whether the session had already ended, in which case the process must re-register. Completes when any
+     * resulting change (unfencing, controlled shutdown) is committed and applied on this node, and otherwise does not wait for other
+     * commands. Safe to retry.
      */
-    default CompletableFuture<HeartbeatAnswer> heartbeat(BrokerHeartbeat heartbeat) {
+    default CompletableFuture<HeartbeatResponse> heartbeat(BrokerHeartbeat heartbeat) {
         return submit(MemberCommandTypes.HEARTBEAT, heartbeat);
     }
 
-    /** Reassigns replicas, with Kafka's rules and errors; a move of the leader is a wish until the leader has handed over. */
+    /**
+     * Reassigns replicas, with Kafka's rules and errors. A reassignment that changes the leader is pending until the leader has handed
+     * over.
+     */
     default CompletableFuture<AlterPartitionReassignmentsResponseData> alterPartitionReassignments(
             AlterPartitionReassignmentsRequestData request) {
         return submit(MemberCommandTypes.ALTER_PARTITION_REASSIGNMENTS, request);
     }
 
-    /** Preferred elections become wishes that the leaders fulfil; unclean ones give up what only a dead broker has. */
+    /**
+     * Preferred elections create pending reassignments, which the leaders complete. Unclean elections discard the records that only a dead
+     * broker has.
+     */
     default CompletableFuture<ElectLeadersResponseData> electLeaders(ElectLeadersRequestData request) {
         return submit(MemberCommandTypes.ELECT_LEADERS, request);
     }
 
     /**
-     * The broker has stopped these partitions and committed all of their records: makes the targets their leaders, under
-     * new leader epochs, and fulfils wishes and reassignments. Completes, in the order of {@code partitions}, with whether
-     * each has moved; one that has not (led elsewhere, other leader epoch, target not serving) is the broker's as before. A
-     * partition whose target is the broker itself stays there under a new leader epoch: an earlier command for it whose
-     * outcome is not known can never be done after that.
-     * FENCED if {@code brokerEpoch} is not the broker's present registration or its session is over; INVALID for
-     * more than 20,000 at once.
+     * Makes the targets the leaders of these partitions, under new leader epochs, and completes their pending reassignments. The broker
+     * must have stopped the partitions and committed all of their records. The result indicates, in the order of {@code partitions},
+     * whether each one moved. A partition that did not move (different leader, different leader epoch, target not serving) is unchanged. A
+     * partition whose target is the broker itself stays there under a new leader epoch, so that an earlier command with an unknown outcome
+     * can no longer take effect. Fails with FENCED if {@code brokerEpoch} is not the broker's current registration or its session has
+     * ended, and with INVALID for more than 20,000 partitions.
      */
     default CompletableFuture<List<Boolean>> handOver(
             int brokerId, long brokerEpoch, List<PartitionHandOver> partitions) {
@@ -188,8 +193,8 @@ public interface ClusterController extends StateQueries {
     }
 
     /**
-     * Whether the operator wants nothing on this broker: then it gets no more partitions, and wishes to move those away
-     * that it leads. Repeating is without effect; fails with Kafka's BrokerIdNotRegisteredException.
+     * Sets whether the broker is drained. A drained broker gets no new partitions, and pending reassignments are created for those that it
+     * leads. Idempotent; may fail with Kafka's BrokerIdNotRegisteredException.
      */
     default CompletableFuture<Void> drainBroker(int brokerId, boolean isDrained) {
         return run(MemberCommandTypes.DRAIN_BROKER, new MemberCommandTypes.Drain(brokerId, isDrained));
@@ -229,17 +234,17 @@ public interface ClusterController extends StateQueries {
         return submit(StreamCommandTypes.RESERVE_OBJECT_IDS, count);
     }
 
-    /** Adds an object's segments to their manifests; completes with the stream ids that were refused. */
+    /** Adds an object's segments to their manifests. Completes with the ids of the rejected streams. */
     default CompletableFuture<Set<Long>> commitObject(ObjectCommit commit) {
         return submit(StreamCommandTypes.COMMIT_OBJECT, commit);
     }
 
     /**
-     * Compare-and-swap of segments, stream by stream; completes with the stream ids that were refused because a removed
-     * segment is not in the manifest as named (start, end, object), or the stream is gone. Objects without live segments
-     * become retired, new ones as well. INVALID, with nothing changed, if a stream's segments have gaps or do not cover
-     * the same offsets, or name an object that is not listed or was never reserved; a segment without bytes is valid.
-     * A repeat (known by its objects) is answered as the first, as long as what was inserted stands.
+     * Compares and swaps segments per stream. Completes with the ids of the streams that were rejected because a removed segment does not
+     * match the manifest (start, end, object) or the stream no longer exists. Objects without live segments are retired, including new
+     * ones. Fails with INVALID, and changes nothing, if a stream's segments have gaps, do not cover the same offsets, or refer to an object
+     * that is not listed or was never reserved. An empty segment is valid. A retry, which is recognized by its objects, returns the same
+     * result as the first attempt while the inserted segments still exist.
      */
     default CompletableFuture<Set<Long>> replaceSegments(SegmentReplacement replacement) {
         return submit(StreamCommandTypes.REPLACE_SEGMENTS, replacement);
@@ -274,20 +279,20 @@ public interface ClusterController extends StateQueries {
     }
 
     /**
-     * The WAL ends, whoever says so. Repeating the same seal succeeds; another one, one below what is trimmed, and one of
-     * a WAL that is not open are INVALID.
+     * Seals the WAL; any node may do so. A retry with the same seal succeeds. Fails with INVALID for a different seal, a seal below the
+     * trimmed position, or a WAL that is not open.
      */
     default CompletableFuture<Void> sealWal(WalSeal seal) {
         return run(WalCommandTypes.SEAL_WAL, seal);
     }
 
     /**
-     * Everything that other lanes of a dead broker's registration held lies in a sealed S3 WAL now, which becomes known with
-     * this: nobody has to wait for the broker any more.
+     * Registers a sealed S3 WAL that holds all records from the other WALs of a dead broker's registration, so that failover no longer has
+     * to wait for the broker.
      *
-     * @param brokerEpoch the registration that is over; FENCED if it is not the broker's newest, or not over
-     * @param seal of the WAL, under the broker's id and a later epoch that no registration has; without streams if there was nothing,
-     *     then no WAL becomes known. INVALID if others' records were brought in before
+     * @param brokerEpoch the registration that has ended; FENCED if it is not the broker's latest or has not ended
+     * @param seal the seal of the WAL, under the broker's id and a later epoch that no registration uses. If there were no records, it has
+     *     no streams and no WAL is registered. INVALID if other records were already imported
      */
     default CompletableFuture<Void> importWal(int brokerId, long brokerEpoch, WalSeal seal) {
         return run(WalCommandTypes.IMPORT_WAL, new WalCommandTypes.Import(new Process(brokerId, brokerEpoch), seal));
@@ -378,11 +383,11 @@ public interface ClusterController extends StateQueries {
         return submit(QueryTypes.READ_OBJECT_STATES, objectIds);
     }
 
-    /** Has one command run. The methods above say what each does; its number and encoding stand with its type. */
-    <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question);
+    /** Submits one command. The methods above document each command; its type defines the id and the encoding. */
+    <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request);
 
-    private <Q> CompletableFuture<Void> run(CommandType<Q, Done> type, Q question) {
-        return submit(type, question).thenAccept(done -> {});
+    private <Q> CompletableFuture<Void> run(CommandType<Q, Done> type, Q request) {
+        return submit(type, request).thenAccept(done -> {});
     }
 
     /** One change to one configuration key. */
@@ -391,13 +396,13 @@ public interface ClusterController extends StateQueries {
             @org.jspecify.annotations.Nullable String value) {}
 
     /**
-     * A broker process that wants to join.
+     * A broker process that requests registration.
      *
      * @param incarnationId new for every process start
      * @param listeners listener name to advertised endpoint, in configuration order
      * @param rack rack or zone, null if unknown
-     * @param lanes where records may lie that no object holds, and the block WAL that this process uses
-     * @param versions the levels of {@link FreshetVersion} that it knows
+     * @param lanes the WALs that may hold records that are not yet uploaded, and the block WAL that this process uses
+     * @param versions the supported levels of {@link FreshetVersion}
      */
     record BrokerSpec(
             int brokerId,
@@ -416,7 +421,7 @@ public interface ClusterController extends StateQueries {
             this(brokerId, incarnationId, listeners, rack, lanes, FreshetVersion.SUPPORTED);
         }
 
-        /** One of this version whose block WAL is not told. */
+        /** A broker of the current version that does not report its block WAL. */
         public BrokerSpec(
                 int brokerId,
                 Uuid incarnationId,
@@ -456,12 +461,12 @@ public interface ClusterController extends StateQueries {
             int brokerId, long brokerEpoch, long appliedOffset, boolean isReady, boolean wantsShutdown) {}
 
     /**
-     * @param isFenced whether the broker is (still) kept from clients
-     * @param mayShutDown whether it asked to stop and leads nothing any more, or nobody could take it
-     * @param isOver whether the session of this registration is over, for good
-     * @param sessionTimeoutMs for how long the session lasts from the heartbeat's arrival on
+     * @param isFenced whether the broker is still hidden from clients
+     * @param mayShutDown whether it requested shutdown and either leads no partitions or no other broker can take them
+     * @param isOver whether the session of this registration has ended permanently
+     * @param sessionTimeoutMs how long the session lasts after the heartbeat arrives
      */
-    record HeartbeatAnswer(boolean isFenced, boolean mayShutDown, boolean isOver, long sessionTimeoutMs) {}
+    record HeartbeatResponse(boolean isFenced, boolean mayShutDown, boolean isOver, long sessionTimeoutMs) {}
 
     /** A partition, led under {@code leaderEpoch} by the one who names it, and the broker that is to lead it next. */
     record PartitionHandOver(Uuid topicId, int partition, int leaderEpoch, int targetBrokerId) {}

@@ -8,8 +8,8 @@ import org.apache.kafka.common.config.ConfigResource;
 @FunctionalInterface
 public interface ConfigValidator {
     /**
-     * @throws org.apache.kafka.common.config.ConfigException the values are not acceptable (answered as INVALID_CONFIG)
-     * @throws org.apache.kafka.common.errors.ApiException the resource is not acceptable (answered with its own code)
+     * @throws org.apache.kafka.common.config.ConfigException if the values are invalid (returned as INVALID_CONFIG)
+     * @throws org.apache.kafka.common.errors.ApiException if the resource is invalid (returned with the exception's error code)
      */
     void validate(ConfigResource resource, Map<String, String> values);
 

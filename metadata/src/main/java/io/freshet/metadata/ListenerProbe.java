@@ -10,7 +10,7 @@ public interface ListenerProbe {
         ACCEPTED,
         /** The host responded that nothing listens on the port. */
         REFUSED,
-        /** A timeout or any other failure, which says nothing about the process. */
+        /** A timeout or any other failure that leaves the state of the process unknown. */
         UNKNOWN
     }
 

@@ -5,10 +5,10 @@ import io.freshet.common.stream.StreamSegment;
 import java.util.List;
 
 /**
- * The answer to a {@link ManifestQuery}.
+ * The response to a {@link ManifestQuery}.
  *
- * @param offset the log offset that all of it is the fold of
- * @param pages for the first streams of the query, in its order; one at least
+ * @param offset the log offset that all pages reflect
+ * @param pages the pages for the first streams of the query, in query order; at least one
  */
 public record ManifestPages(long offset, List<Page> pages) {
     public ManifestPages {

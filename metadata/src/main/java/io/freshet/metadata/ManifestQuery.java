@@ -6,13 +6,13 @@ import io.freshet.common.FreshetException;
 import java.util.List;
 
 /**
- * A question for manifests of several streams.
+ * A query for the manifests of several streams.
  *
- * @param minOffset the answer must be the fold of the log up to here at least
- * @param isByStart whether segments are wanted that start at the offset or behind it; else from the one that holds the offset on
- * @param streams which, and from where on
- * @param limitPerStream at most so many segments of each
- * @param limit at most so many segments in all; streams for which nothing is left are not answered
+ * @param minOffset the minimum log offset that the response must reflect
+ * @param isByStart whether to return only segments that start at or after the offset, instead of starting with the one that contains it
+ * @param streams the streams and the offsets to start from
+ * @param limitPerStream the maximum number of segments per stream
+ * @param limit the maximum total number of segments; streams beyond this limit are omitted from the response
  */
 public record ManifestQuery(long minOffset, boolean isByStart, List<From> streams, int limitPerStream, int limit) {
     /** What one query may ask for. */

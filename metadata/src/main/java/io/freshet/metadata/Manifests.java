@@ -15,9 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Local reads of streams and objects: this node's applied state, held in RocksDB. No call leaves the process. A node that keeps
- * only a part ({@link MetadataNode#keepsEverything}) fails what it cannot answer: questions about objects with INTERNAL, about the
- * manifest of a stream that is not here with UNAVAILABLE.
+ * Local reads of streams and objects: this node's applied state, held in RocksDB. No call leaves the process. On a node with partial state
+ * ({@link MetadataNode#keepsEverything}), object queries fail with INTERNAL, and queries for a manifest that the node does not keep fail
+ * with UNAVAILABLE.
  */
 public interface Manifests {
     /** The stream of a partition; empty if it does not exist (any more). That of a large topic outlives the topic for a while. */
@@ -74,11 +74,11 @@ public interface Manifests {
     /** All brokers that ever registered, ascending by id. */
     List<MemberState> members();
 
-    /** The moves that are wished for and not done, in order of topic id and partition. */
-    List<MoveWish> wishes();
+    /** The pending reassignments, ordered by topic id and partition. */
+    List<PendingReassignment> pendingReassignments();
 
-    /** Differs whenever {@link #wishes()} may differ; cheap. */
-    long wishesVersion();
+    /** Differs whenever {@link #pendingReassignments()} may differ; cheap. */
+    long reassignmentsVersion();
 
     /**
      * The metadata offset of the last change of the topic's {@code wal.lane} that may have left records in a block WAL; −1 if there was

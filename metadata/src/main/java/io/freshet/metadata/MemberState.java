@@ -8,21 +8,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the quorum keeps of a broker beside Kafka's registration; it outlives an unregistration.
+ * The state that the quorum keeps for a broker in addition to Kafka's registration. It is retained after the broker is unregistered.
  *
  * @param brokerEpoch the newest registration
- * @param isLapsed whether that registration's session is over, for good: its process has to register anew, and others may
- *     take over what it owned
+ * @param isLapsed whether that registration's session has ended permanently: its process must re-register, and other brokers may take over
+ *     what it owned
  * @param isRevoked whether the session was ended before it expired, because the process seems to be gone. The broker may still hold its
  *     lease, so others may take over only what a fence in an object store protects. False again once the session has expired
- * @param isDrained whether the operator wants nothing on this broker
- * @param lanes where records may lie that no object holds
+ * @param isDrained whether the operator has drained this broker
+ * @param lanes the WALs that may hold records that are not yet uploaded
  */
 public record MemberState(
         int brokerId, long brokerEpoch, boolean isLapsed, boolean isRevoked, boolean isDrained, WalLanes lanes) {
     /**
-     * A broker's dynamic configuration of this name, {@code true}, says as well that the operator wants nothing on it, so that
-     * any admin client can say and see it.
+     * Setting this dynamic broker configuration to {@code true} also drains the broker, so that any admin client can set and read the
+     * state.
      */
     public static final String DRAINED_CONFIG = "broker.drained";
 
@@ -34,7 +34,7 @@ public record MemberState(
         this(brokerId, brokerEpoch, isLapsed, false, isDrained, lanes);
     }
 
-    /** The object store that the cluster uses, by what its brokers told last; empty if none of them told any. */
+    /** The cluster's object store as last reported by its brokers; empty if none has reported one. */
     public static Optional<StoreMark> store(List<MemberState> members) {
         return members.stream()
                 .flatMap(member -> Stream.ofNullable(member.lanes().store()))

@@ -156,11 +156,11 @@ public final class MetadataFormat {
                 .map(voter -> new DynamicVoter(
                         voter.directoryId(), voter.nodeId(), voter.controllerHost(), voter.controllerPort()))
                 .toList();
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
         try {
             Files.createDirectories(directory);
             Formatter formatter = new Formatter()
-                    .setPrintStream(new PrintStream(said, true, StandardCharsets.UTF_8))
+                    .setPrintStream(new PrintStream(output, true, StandardCharsets.UTF_8))
                     .setClusterId(clusterId)
                     .setNodeId(nodeId)
                     .setDirectories(List.of(directory.toString()))
@@ -185,7 +185,7 @@ public final class MetadataFormat {
         LOG.debug(
                 "Formatted {}: {}",
                 directory,
-                said.toString(StandardCharsets.UTF_8).trim());
+                output.toString(StandardCharsets.UTF_8).trim());
     }
 
     /**
@@ -237,8 +237,7 @@ public final class MetadataFormat {
     }
 
     /**
-     * Whether the newest voter set in {@code directory}, committed or not, is {@code nodeId} alone. Nobody may have the
-     * directory's log open.
+     * Whether the newest voter set in {@code directory}, committed or not, is {@code nodeId} alone. The directory's log must not be open.
      */
     public static boolean isOnlyVoter(Path directory, int nodeId) {
         return StoredVoters.ids(directory.resolve(Topic.CLUSTER_METADATA_TOPIC_NAME + "-0"))

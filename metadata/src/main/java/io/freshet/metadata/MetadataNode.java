@@ -56,12 +56,12 @@ public interface MetadataNode extends AutoCloseable {
     }
 
     /**
-     * Adds a listener. It is first told the present image with a delta from the empty image, then every change, in order,
-     * on the metadata thread; it must not block.
+     * Adds a listener. It first receives the current image with a delta from the empty image, and then every change in order. It is called
+     * on the metadata thread and must not block.
      */
     void addListener(ImageListener listener);
 
-    /** Completes when everything up to log offset {@code offset} has been applied here and told to the listeners. */
+    /** Completes when this node has applied the log up to {@code offset} and notified the listeners. */
     CompletableFuture<Void> awaitOffset(long offset);
 
     /** Completes when a leader is known and this node has caught up with what was committed when it started. */

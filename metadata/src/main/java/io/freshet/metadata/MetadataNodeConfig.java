@@ -7,21 +7,22 @@ import java.util.Map;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 
 /**
- * How to run a metadata node that is voter (and broker, perhaps) in one process.
+ * The configuration of a metadata node that is a voter, and possibly a broker in the same process.
  *
  * @param directory a directory that {@link MetadataFormat} has formatted
  * @param nodeId must be the one it was formatted with
  * @param controllerHost as formatted
  * @param controllerPort as formatted; not bound by a quorum of one
  * @param defaultPartitions {@code num.partitions}
- * @param defaultReplicationFactor {@code default.replication.factor}, reported to creators that name none
- * @param snapshotAfterBytes a snapshot is written when the log grew by this since the last
- * @param validator judges configurations
- * @param schema types, defaults and synonyms of configuration keys ({@link KafkaConfigSchema#EMPTY}: no lists, no answers)
+ * @param defaultReplicationFactor {@code default.replication.factor}, reported if a request to create a topic specifies none
+ * @param snapshotAfterBytes the log growth since the last snapshot that triggers a new one
+ * @param validator validates configurations
+ * @param schema types, defaults and synonyms of configuration keys (with {@link KafkaConfigSchema#EMPTY}, no key is a list and responses
+ *     contain no configurations)
  * @param staticConfig this node's own configuration, parsed
  * @param logOverrides Kafka's {@code controller.quorum.*} and {@code metadata.*} keys
  * @param brokerSessionTimeoutMs how long a broker may be silent before this node, when it leads, fences it
- * @param versions the levels of {@code freshet.version} that this node knows
+ * @param versions the levels of {@code freshet.version} that this node supports
  */
 public record MetadataNodeConfig(
         Path directory,

@@ -7,13 +7,13 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.QuorumNode.QuorumParts;
-import io.freshet.metadata.control.Inputs;
+import io.freshet.metadata.control.CommandInputs;
 import io.freshet.metadata.follow.ManifestFollower;
 import io.freshet.metadata.log.BrokerOnlyChannel;
-import io.freshet.metadata.log.LonelyChannel;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.log.RaftLogSettings;
 import io.freshet.metadata.log.RaftMetadataLog;
+import io.freshet.metadata.log.SingleVoterChannel;
 import io.freshet.metadata.mirror.CommitPath;
 import io.freshet.metadata.mirror.LogMirror;
 import io.freshet.metadata.mirror.MirrorHost;
@@ -47,10 +47,10 @@ public final class MetadataNodes {
     }
 
     /**
-     * Starts a quorum of one on a formatted directory. Returns at once; {@link MetadataNode#ready()} says when it serves.
+     * Starts a single-voter quorum on a formatted directory. Returns immediately; {@link MetadataNode#ready()} completes when the node is
+     * serving.
      *
-     * @throws FreshetException INVALID if the directory is not formatted, or for another node; UNAVAILABLE if another
-     *     process has it open
+     * @throws FreshetException INVALID if the directory is not formatted, or for another node; UNAVAILABLE if another process has it open
      */
     public static QuorumNode start(
             MetadataNodeConfig config, Clock clock, Randomness randomness, MeterRegistry registry) {
@@ -69,13 +69,13 @@ public final class MetadataNodes {
             Clock clock,
             Randomness randomness,
             MeterRegistry registry) {
-        QuorumLink alone = new QuorumLink(List.of(), new LonelyChannel(RaftLogSettings.CONTROLLER_LISTENER));
+        QuorumLink alone = new QuorumLink(List.of(), new SingleVoterChannel(RaftLogSettings.CONTROLLER_LISTENER));
         return start(config, alone, mirror, clock, randomness, registry);
     }
 
     /**
      * Starts a node that votes, or may be given a vote later: its peers' requests are to be handed to {@link
-     * QuorumNode#answerPeer}, and come to {@code config}'s controller host and port.  A node with a synchronous
+     * QuorumNode#handlePeerRequest}, and come to {@code config}'s controller host and port.  A node with a synchronous
      * mirror rejects additional voters.
      *
      * @throws FreshetException as above
@@ -99,9 +99,9 @@ public final class MetadataNodes {
     }
 
     /**
-     * Starts a node that follows a quorum of others without a vote: it fetches log and snapshots from the leader, applies
-     * them to a state of its own, and refuses commands (UNAVAILABLE, naming the leader). The directory is one that {@link
-     * MetadataFormat#formatObserver} has formatted. Returns at once; {@link MetadataNode#ready()} says when it has caught up.
+     * Starts an observer. It fetches the log and snapshots from the leader, applies them to its own state, and rejects commands with an
+     * UNAVAILABLE error that identifies the leader. The directory must have been formatted by {@link MetadataFormat#formatObserver}.
+     * Returns immediately; {@link MetadataNode#ready()} completes when the node has caught up.
      *
      * @param voters {@code host:port} of voters to ask first
      * @param ownedChannel carries Raft's requests to the voters; closed with the node
@@ -131,10 +131,10 @@ public final class MetadataNodes {
     }
 
     /**
-     * The same for a broker that can never vote: it keeps no objects, and of the manifests only those of the streams that the
-     * broker of its node id leads, which it asks from the leader. {@link MetadataNode#manifests()} says what that means for reads.
+     * Starts an observer for a broker that can never become a voter. It keeps no object state, and only the manifests of the streams led by
+     * the broker with its node id, which it fetches from the leader. See {@link MetadataNode#manifests()} for the effect on reads.
      *
-     * @param link must have a way for commands
+     * @param link must include command routing
      */
     public static QuorumNode follow(
             MetadataNodeConfig config,
@@ -197,7 +197,7 @@ public final class MetadataNodes {
                 link.ownListeners(),
                 link.bootstrapServers(),
                 config.logOverrides());
-        Inputs inputs = new Inputs(
+        CommandInputs inputs = new CommandInputs(
                 process.clock,
                 process.randomness,
                 config.defaultPartitions(),
@@ -222,7 +222,7 @@ public final class MetadataNodes {
                             clusterId,
                             log,
                             store,
-                            new OwnThreads(),
+                            new DefaultNodeThreads(),
                             inputs,
                             process.registry,
                             config.snapshotAfterBytes(),
@@ -246,7 +246,7 @@ public final class MetadataNodes {
         }
     }
 
-    /** Tables of which a part is kept never lie where tables are whole. */
+    /** Partial and complete tables never share a directory. */
     private static ManifestStore openStore(Path directory, String clusterId, boolean isPartial) {
         if (!isPartial) {
             return ManifestStore.open(directory.resolve(MANIFESTS), clusterId);

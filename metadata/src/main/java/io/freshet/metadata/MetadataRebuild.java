@@ -172,9 +172,9 @@ public final class MetadataRebuild {
     }
 
     /**
-     * Lower bounds of what the new quorum gives out; each must lie above all that the former one ever gave out.
+     * Lower bounds for the values that the new quorum allocates. Each must exceed every value that the previous quorum allocated.
      *
-     * @param metadataOffset where the new log begins; broker epochs lie above it
+     * @param metadataOffset the start offset of the new log; broker epochs are greater than this
      */
     public record Bounds(long nextStreamId, long nextObjectId, long nextProducerId, long metadataOffset) {}
 

@@ -18,15 +18,15 @@ import java.util.function.Supplier;
 record MirroredCommands(ClusterController controller, Manifests manifests, Supplier<CompletableFuture<Void>> mirrored)
         implements ClusterController {
     @Override
-    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
-        CompletableFuture<A> result = freesSealedWal(question)
-                ? mirrored.get().thenCompose(before -> controller.submit(type, question))
-                : controller.submit(type, question);
+    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
+        CompletableFuture<A> result = freesSealedWal(request)
+                ? mirrored.get().thenCompose(before -> controller.submit(type, request))
+                : controller.submit(type, request);
         return switch (type.mirrorWait()) {
             case NONE -> result;
             case BEST_EFFORT -> result.thenCompose(value -> mirrored.get().handle((nothing, error) -> value));
             case REQUIRED -> requireMirrored(type, result);
-            case REQUIRED_WITH_BLOCK_WAL -> trimsBlockWal(question) ? requireMirrored(type, result) : result;
+            case REQUIRED_WITH_BLOCK_WAL -> trimsBlockWal(request) ? requireMirrored(type, result) : result;
         };
     }
 
@@ -45,14 +45,14 @@ record MirroredCommands(ClusterController controller, Manifests manifests, Suppl
     }
 
     /** Any broker deletes the slots as soon as it sees the trim, so the uploads that replace them are mirrored first. */
-    private boolean freesSealedWal(Object question) {
-        return question instanceof WalCommandTypes.Trim trim
+    private boolean freesSealedWal(Object request) {
+        return request instanceof WalCommandTypes.Trim trim
                 && manifests.wals(trim.wal().brokerId()).stream()
                         .anyMatch(wal -> wal.brokerEpoch() == trim.wal().brokerEpoch() && wal.isSealed());
     }
 
-    private boolean trimsBlockWal(Object question) {
-        return question instanceof ObjectCommit commit
+    private boolean trimsBlockWal(Object request) {
+        return request instanceof ObjectCommit commit
                 && manifests
                         .member(commit.brokerId())
                         .filter(member -> member.walLanes().contains(WalLanes.BLOCK))

@@ -5,8 +5,8 @@ import io.freshet.common.runtime.Scheduler;
 import java.util.concurrent.Executor;
 
 /**
- * The threads that a metadata node runs on; a simulation brings its own. Executors refuse by RejectedExecutionException when
- * they are full or stopped.
+ * The threads of a metadata node; a simulation supplies its own. The executors throw RejectedExecutionException when they are full or
+ * stopped.
  */
 public interface NodeThreads {
     /** One thread, in order: the writer of the node's state. */
@@ -18,7 +18,7 @@ public interface NodeThreads {
     /** One thread on which plans for balancing are made. */
     Executor planning();
 
-    /** One thread that answers what other nodes ask of the state. */
+    /** A single thread that serves state queries from other nodes. */
     Executor queries();
 
     /** For what is done again and again. */
@@ -27,9 +27,9 @@ public interface NodeThreads {
     /** Ends the ticks, before anything else is stopped. */
     void stopTicks();
 
-    /** Waits for snapshots, plans and answers under way; afterwards their executors refuse. */
+    /** Waits for snapshots, plans and queries in progress. Their executors then reject new tasks. */
     void stopBackground();
 
-    /** Waits for what was handed to the metadata thread; afterwards it refuses. */
+    /** Waits for the tasks submitted to the metadata thread, which then rejects new tasks. */
     void stopMetadata();
 }

@@ -12,10 +12,9 @@ import org.apache.kafka.raft.NetworkChannel;
 /**
  * How a node reaches the other nodes of its quorum.
  *
- * @param bootstrapServers {@code host:port} of nodes to ask for the leader while the voter set is not known; empty for a
- *     quorum of one
- * @param ownedChannel carries Raft's requests, such as {@link PeerSockets#open} makes; closed with the node
- * @param routing has commands run by the leader wherever it is; without, a node that does not lead refuses them
+ * @param bootstrapServers {@code host:port} of nodes to ask for the leader while the voter set is not known; empty for a quorum of one
+ * @param ownedChannel carries Raft's requests (see {@link PeerSockets#open}); closed with the node
+ * @param routing forwards commands to the leader; without it, a node that is not the leader rejects them
  * @param ownListeners where others reach this node, by the name of the listener; that of the channel may be left out
  */
 public record QuorumLink(

@@ -6,10 +6,10 @@ import io.freshet.common.FreshetException;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.MetadataNode.ImageListener;
 import io.freshet.metadata.control.ActiveController;
+import io.freshet.metadata.control.CommandInputs;
 import io.freshet.metadata.control.CommandQueue;
-import io.freshet.metadata.control.Inputs;
+import io.freshet.metadata.control.ControllerMaintenance;
 import io.freshet.metadata.control.StreamRemovals;
-import io.freshet.metadata.control.Upkeep;
 import io.freshet.metadata.follow.ManifestFollower;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.mirror.CommitPath;
@@ -20,7 +20,7 @@ import io.freshet.metadata.remote.CommandService;
 import io.freshet.metadata.remote.RoutedController;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ClusterState.FrozenState;
-import io.freshet.metadata.state.Holdings;
+import io.freshet.metadata.state.ManifestCoverage;
 import io.freshet.metadata.state.ManifestStore;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -56,8 +56,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of the quorum: applies the log to the state on the metadata thread, tells listeners, runs commands while it
- * leads, and writes snapshots on a thread of their own. All fields but the executors belong to the metadata thread.
+ * One node of the quorum: applies the log to the state on the metadata thread, notifies listeners, runs commands while it is the leader,
+ * and writes snapshots on a separate thread. All fields but the executors belong to the metadata thread.
  */
 public final class QuorumNode implements MetadataNode {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumNode.class);
@@ -110,13 +110,13 @@ public final class QuorumNode implements MetadataNode {
                 threads.queries(),
                 id -> log.voter(id).isPresent(),
                 path::mirroredOffset);
-        this.routed = parts.routing.map(routing -> new RoutedController(new Commanding(), routing));
+        this.routed = parts.routing.map(routing -> new RoutedController(new LocalCommandHost(), routing));
         ClusterController direct = routed.isPresent() ? routed.get() : local;
         this.barrier = new MirrorBarrier(direct, threads.ticks());
         this.controller = awaitsMirror ? new MirroredCommands(direct, state.manifests(), this::mirrored) : direct;
-        this.service = new CommandService(new Commanding(), registry);
+        this.service = new CommandService(new LocalCommandHost(), registry);
         this.follower = parts.following
-                .filter(settings -> state.holdings() != null)
+                .filter(settings -> state.coverage() != null)
                 .map(settings -> new ManifestFollower(
                         state, log.nodeId(), direct, this::onMetadataThread, parts.inputs.clock(), settings));
         this.snapshots = new SnapshotSchedule(log, state, path, threads, parts.snapshotAfterBytes, registry);
@@ -125,9 +125,9 @@ public final class QuorumNode implements MetadataNode {
                 .register(registry);
         Gauge.builder("freshet.metadata.store.memory.bytes", store, ManifestStore::memoryBytes)
                 .register(registry);
-        Holdings holdings = store.holdings();
-        if (holdings != null) {
-            Gauge.builder("freshet.metadata.manifests.kept", holdings, Holdings::keptCount)
+        ManifestCoverage coverage = store.coverage();
+        if (coverage != null) {
+            Gauge.builder("freshet.metadata.manifests.kept", coverage, ManifestCoverage::keptCount)
                     .register(registry);
         } else {
             Gauge.builder(
@@ -164,7 +164,7 @@ public final class QuorumNode implements MetadataNode {
             MetadataLog log,
             ManifestStore store,
             NodeThreads threads,
-            Inputs inputs,
+            CommandInputs inputs,
             MeterRegistry registry,
             long snapshotAfterBytes,
             long sessionTimeoutMs,
@@ -183,8 +183,8 @@ public final class QuorumNode implements MetadataNode {
     public void start() {
         state.dropForeignTables();
         log.start(new Follower());
-        threads.ticks().scheduleRepeatedly(Upkeep.TICK_MS, () -> {
-            local.upkeep().tickTimers();
+        threads.ticks().scheduleRepeatedly(ControllerMaintenance.TICK_MS, () -> {
+            local.maintenance().tickTimers();
             onMetadataThread(this::tick);
         });
     }
@@ -196,8 +196,8 @@ public final class QuorumNode implements MetadataNode {
 
     private void tick() {
         follower.ifPresent(ManifestFollower::tick);
-        local.upkeep().tick(state);
-        local.balancing().tick(state);
+        local.maintenance().tick(state);
+        local.balancer().tick(state);
         local.removals().tick(state);
         commands.tick();
     }
@@ -273,26 +273,26 @@ public final class QuorumNode implements MetadataNode {
     }
 
     /**
-     * Answers a command that another node has sent here; never fails, and {@code command} is free when this returns. From any
+     * Handles a command from another node. Never fails, and {@code command} may be reused after this returns. May be called from any
      * thread.
      */
-    public CompletableFuture<ByteBuffer> answerCommand(ByteBuffer command) {
-        return service.answer(command);
+    public CompletableFuture<ByteBuffer> handleCommand(ByteBuffer command) {
+        return service.handle(command);
     }
 
     /** The same, and calls {@code heartbeats} if the command is a heartbeat that this node handles. */
-    public CompletableFuture<ByteBuffer> answerCommand(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
-        return service.answer(command, heartbeats);
+    public CompletableFuture<ByteBuffer> handleCommand(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
+        return service.handle(command, heartbeats);
     }
 
     /** Lets this node revoke the sessions of brokers whose processes are gone; see {@link #onDisconnect}. From any thread. */
     public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes) {
-        onMetadataThread(() -> local.upkeep().revokeSessions(probes, revokedSessions));
+        onMetadataThread(() -> local.maintenance().revokeSessions(probes, revokedSessions));
     }
 
     /** A connection that carried heartbeats of this registration was closed. From any thread. */
     public void onDisconnect(int brokerId, long brokerEpoch) {
-        onMetadataThread(() -> local.upkeep().onDisconnect(brokerId, brokerEpoch));
+        onMetadataThread(() -> local.maintenance().onDisconnect(brokerId, brokerEpoch));
     }
 
     /** Whether this node leads the quorum, as far as it knows; a cheap look from any thread. */
@@ -312,9 +312,9 @@ public final class QuorumNode implements MetadataNode {
         if (isActiveController() && own.isPresent()) {
             return Optional.of(new QuorumContact(nowNs, own.getAsLong()));
         }
-        OptionalLong heardAtNs = log.leaderHeardAtNs();
-        return heardAtNs.isPresent()
-                ? Optional.of(new QuorumContact(heardAtNs.getAsLong(), log.leaderHighWatermark()))
+        OptionalLong lastContactNs = log.leaderContactNs();
+        return lastContactNs.isPresent()
+                ? Optional.of(new QuorumContact(lastContactNs.getAsLong(), log.leaderHighWatermark()))
                 : Optional.empty();
     }
 
@@ -328,7 +328,9 @@ public final class QuorumNode implements MetadataNode {
         return log.measurements();
     }
 
-    /** The quorum as Kafka's DescribeQuorum shows it; on a node that does not lead, the answer carries that error. */
+    /**
+     * The quorum state as a Kafka DescribeQuorum response. If this node is not the leader, the response contains the corresponding error.
+     */
     public CompletableFuture<DescribeQuorumResponseData> describeQuorum() {
         return log.describeQuorum();
     }
@@ -340,15 +342,16 @@ public final class QuorumNode implements MetadataNode {
     }
 
     /**
-     * Answers a peer's Raft request; on a node that does not lead, the answer carries that error. The answer may hold slices
-     * of files: write it out at once.
+     * Handles a peer's Raft request. If this node is not the leader, the response contains the corresponding error. The response may hold
+     * file slices, so it must be written out immediately.
      */
-    public CompletableFuture<ApiMessage> answerPeer(ApiMessage request, short apiVersion) {
-        return answerPeer(request, apiVersion, null);
+    public CompletableFuture<ApiMessage> handlePeerRequest(ApiMessage request, short apiVersion) {
+        return handlePeerRequest(request, apiVersion, null);
     }
 
-    /** The same for a peer that asks on {@code listener}, see {@link MetadataLog#answer}. */
-    public CompletableFuture<ApiMessage> answerPeer(ApiMessage request, short apiVersion, @Nullable String listener) {
+    /** The same for a peer that asks on {@code listener}, see {@link MetadataLog#handleRequest}. */
+    public CompletableFuture<ApiMessage> handlePeerRequest(
+            ApiMessage request, short apiVersion, @Nullable String listener) {
         Optional<String> objection =
                 request instanceof AddRaftVoterRequestData ? path.objectionToVoters() : Optional.empty();
         if (objection.isPresent()) {
@@ -356,14 +359,14 @@ public final class QuorumNode implements MetadataNode {
                     .setErrorCode(Errors.INVALID_REQUEST.code())
                     .setErrorMessage(objection.get()));
         }
-        return log.answer(request, apiVersion, listener);
+        return log.handleRequest(request, apiVersion, listener);
     }
 
     @Override
     public void addListener(ImageListener listener) {
         onMetadataThread(() -> {
             listeners.add(listener);
-            tell(listener, ClusterState.deltaFromEmpty(state.image()), state.image());
+            notifyListener(listener, ClusterState.deltaFromEmpty(state.image()), state.image());
         });
     }
 
@@ -440,18 +443,18 @@ public final class QuorumNode implements MetadataNode {
         MetadataImage image = state.image();
         FreshetVersion.requireKnown(image, versions);
         for (ImageListener listener : listeners) {
-            tell(listener, delta, image);
+            notifyListener(listener, delta, image);
         }
         long applied = state.appliedOffset();
         waiting.onApplied(applied);
         commands.onApplied(applied);
-        local.upkeep().onApplied(state);
-        local.balancing().onApplied(delta);
+        local.maintenance().onApplied(state);
+        local.balancer().onApplied(delta);
         local.removals().onApplied(state, delta);
         checkReady();
     }
 
-    private static void tell(ImageListener listener, MetadataDelta delta, MetadataImage image) {
+    private static void notifyListener(ImageListener listener, MetadataDelta delta, MetadataImage image) {
         try {
             listener.onChange(delta, image);
         } catch (RuntimeException e) {
@@ -513,7 +516,7 @@ public final class QuorumNode implements MetadataNode {
         }
         isClosed = true;
         threads.stopTicks();
-        commands.refuse();
+        commands.reject();
         routed.ifPresent(RoutedController::close);
         threads.stopBackground();
         log.close();
@@ -528,7 +531,7 @@ public final class QuorumNode implements MetadataNode {
     }
 
     /** What commands from and for other nodes ask of this one. */
-    private final class Commanding implements CommandHost {
+    private final class LocalCommandHost implements CommandHost {
         @Override
         public int nodeId() {
             return log.nodeId();
@@ -623,7 +626,7 @@ public final class QuorumNode implements MetadataNode {
         }
     }
 
-    /** Takes what the log's thread says over to the metadata thread. */
+    /** Forwards events from the log's thread to the metadata thread. */
     private final class Follower implements MetadataLog.Listener {
         @Override
         public void onCommit(BatchReader<ApiMessageAndVersion> batches) {
@@ -674,8 +677,8 @@ public final class QuorumNode implements MetadataNode {
                 appendBootstrap();
                 path.onLeaderChange(changed);
                 commands.onLeaderChange(changed);
-                local.upkeep().onLeaderChange(state, log.leaderHeardAtNs());
-                local.balancing().onLeaderChange();
+                local.maintenance().onLeaderChange(state, log.leaderContactNs());
+                local.balancer().onLeaderChange();
                 local.removals().onLeaderChange();
                 routed.ifPresent(RoutedController::onLeaderChange);
                 checkReady();

@@ -73,7 +73,7 @@ final class SnapshotSchedule {
         return Math.max(Math.min(2 * snapshotBytes, REPLAYED_BYTES), snapshotBytes / 2);
     }
 
-    /** Writes what is applied now; {@code done} says whether there was something to write, when it is on the disk. */
+    /** Writes a snapshot of the applied state. Once it is on disk, {@code done} completes with whether there was anything to write. */
     void write(CompletableFuture<Boolean> done) {
         isWriting = true;
         bytesSince = 0;
@@ -88,7 +88,7 @@ final class SnapshotSchedule {
 
     private void write(FrozenState frozen, CompletableFuture<Boolean> done) {
         try (frozen) {
-            boolean isWritten = SnapshotWriting.write(log, frozen);
+            boolean isWritten = SnapshotWriteTask.write(log, frozen);
             path.writeSnapshot(frozen);
             written.increment();
             done.complete(isWritten);

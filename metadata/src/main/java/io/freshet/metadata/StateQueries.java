@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Questions to the leader of the quorum about what not every node keeps. They change nothing and may be repeated. An answer
- * completes when this node has applied what the leader had when it answered. They fail with UNAVAILABLE (no leader, or one that is behind:
- * retry), THROTTLED (too much waits), or INVALID (also: the leader's version does not know the query, upgrade it).
+ * Queries to the quorum leader for state that not every node keeps. They are read-only and safe to retry. A future completes when this node
+ * has applied everything that the leader had when it responded. It fails with UNAVAILABLE (no leader, or a lagging one; retriable),
+ * THROTTLED (too many pending requests), or INVALID (also if the leader's version does not support the query and must be upgraded).
  */
 public interface StateQueries {
-    /** The most objects that one question may be about. */
+    /** The maximum number of objects per query. */
     int MAX_OBJECTS = 10_000;
 
     /** Parts of manifests, all as of one offset of the log. */
@@ -25,8 +25,8 @@ public interface StateQueries {
     CompletableFuture<List<RetiredObject>> readRetiredObjects(int limit);
 
     /**
-     * What the quorum knows of these objects, in their order, after everything that was committed anywhere before the call: the
-     * answer is given by a node that led the quorum after it was asked. Costs one write of the log.
+     * Returns the states of these objects, in the given order. The result reflects everything that was committed before the call, because
+     * the responding node was still the leader after it received the query. Costs one log write.
      */
     CompletableFuture<List<ObjectState>> readObjectStates(List<Long> objectIds);
 }

@@ -8,14 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where records of a broker may lie that no object holds, and which store its objects are in.
+ * The WALs that may hold a broker's records that are not yet uploaded, and the store that holds its objects.
  *
- * <p>In the log and on the wire it is one list of strings: the names, then {@code block@} with the mark of the block WAL and
- * {@code store@} with that of the store, and {@code settled@} with the settled offset. Versions that know names only keep these entries as they are, and never find them: they look for
- * lanes by name, and at the first.
+ * <p>In the log and on the wire it is one list of strings: the names, then {@code block@} with the mark of the block WAL and {@code store@}
+ * with that of the store, and {@code settled@} with the settled offset. Versions that only support names preserve and ignore these entries,
+ * because they only look up lanes by name or read the first entry.
  *
- * @param names the lanes that may hold records. The first one may hold those of topics that name no lane, or one that is not
- *     among them
+ * @param names the lanes that may hold records. The first one may hold those of topics that specify no lane, or one that is not among them
  * @param block the block WAL that the broker used last; null if it never had one, or an older version registered it
  * @param store the object store; null if an older version registered the broker
  * @param settledOffset a metadata offset as of which the block WAL holds only uploaded records of topics that use another lane;

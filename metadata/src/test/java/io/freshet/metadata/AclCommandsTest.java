@@ -73,16 +73,16 @@ class AclCommandsTest {
     }
 
     @Test
-    void refusesWhatIsNoAclByItselfAndTakesTheRest() {
+    void rejectsWhatIsNoAclIndividuallyAndTakesTheRest() {
         AclBinding good = acl("User:ann", "orders");
-        CreateAclsResponseData answer = create(acl("ann", "orders"), good, acl("User:ann", ""));
-        assertThat(errors(answer)).containsExactly(Errors.INVALID_REQUEST, Errors.NONE, Errors.INVALID_REQUEST);
-        assertThat(answer.results().get(0).errorMessage()).contains("no colon");
+        CreateAclsResponseData response = create(acl("ann", "orders"), good, acl("User:ann", ""));
+        assertThat(errors(response)).containsExactly(Errors.INVALID_REQUEST, Errors.NONE, Errors.INVALID_REQUEST);
+        assertThat(response.results().get(0).errorMessage()).contains("no colon");
         assertThat(present()).containsExactly(good);
     }
 
     @Test
-    void tellsEachFilterWhatItMatchedAndDeletesThatOnce() {
+    void reportsForEachFilterWhatItMatchedAndDeletesThatOnce() {
         AclBinding ann = acl("User:ann", "orders");
         AclBinding bob = acl("User:bob", "orders");
         AclBinding other = acl("User:bob", "bills");
@@ -124,8 +124,8 @@ class AclCommandsTest {
                 .filterResults();
     }
 
-    private static List<Errors> errors(CreateAclsResponseData answer) {
-        return answer.results().stream()
+    private static List<Errors> errors(CreateAclsResponseData response) {
+        return response.results().stream()
                 .map(result -> Errors.forCode(result.errorCode()))
                 .toList();
     }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three voters keep four brokers even, which are played by the test: they report loads and fulfil wishes. */
+/** Three voters balance four brokers. The test simulates the brokers, which report loads and complete pending reassignments. */
 @Tag("slow")
 @Tag("cluster")
 class BalancingTest {
@@ -139,7 +139,7 @@ class BalancingTest {
         return Objects.requireNonNull(registered.get(brokerId)).brokerEpoch();
     }
 
-    /** Every broker says what its partitions bear: partition p bears p + 10 tenths of a MiB. */
+    /** Every broker reports its partition loads. Partition p has a load of (p + 10) / 10 MiB. */
     private void report() {
         for (int id = 1; id <= BROKERS; id++) {
             List<PartitionLoad> loads = new ArrayList<>();
@@ -156,18 +156,18 @@ class BalancingTest {
 
     /** Every broker hands over what it is asked to. */
     private void handOver() {
-        for (MoveWish wish : any().node.manifests().wishes()) {
-            PartitionRegistration partition = topic().partitions().get(wish.partition());
-            if (partition != null && partition.leader != wish.targetBrokerId()) {
+        for (PendingReassignment reassignment : any().node.manifests().pendingReassignments()) {
+            PartitionRegistration partition = topic().partitions().get(reassignment.partition());
+            if (partition != null && partition.leader != reassignment.targetBrokerId()) {
                 get(any().controller
                         .handOver(
                                 partition.leader,
                                 epoch(partition.leader),
                                 List.of(new PartitionHandOver(
-                                        wish.topicId(),
-                                        wish.partition(),
+                                        reassignment.topicId(),
+                                        reassignment.partition(),
                                         partition.leaderEpoch,
-                                        wish.targetBrokerId()))));
+                                        reassignment.targetBrokerId()))));
             }
         }
     }
@@ -221,7 +221,7 @@ class BalancingTest {
             handOver();
             assertThat(led()).hasSize(BROKERS);
             BalanceDescription now = describe();
-            assertThat(now.underWay()).isEmpty();
+            assertThat(now.inProgress()).isEmpty();
             assertThat(now.moves()).isEmpty();
             requireEven(now);
         });
@@ -231,9 +231,9 @@ class BalancingTest {
         stop(any().node.leaderNode().orElseThrow().id());
         await(() -> assertThat(describe().notes()).anyMatch(note -> note.contains("[1, 2, 3, 4] have reported")));
         report();
-        BalanceDescription anew = describe();
-        assertThat(anew.movesInLastMinute()).isZero();
-        requireEven(anew);
+        BalanceDescription fresh = describe();
+        assertThat(fresh.movesInLastMinute()).isZero();
+        requireEven(fresh);
         assertThat(led()).isEqualTo(even);
         assertThatThrownBy(() -> get(any().controller.reportLoads(new LoadReport(1, 3, List.of(), Load.NONE))))
                 .isInstanceOfSatisfying(
@@ -256,16 +256,18 @@ class BalancingTest {
         set("balance.enabled", "true");
         await(() -> {
             report();
-            assertThat(any().node.manifests().wishes()).hasSize(3).allMatch(wish -> wish.targetBrokerId() != 4);
+            assertThat(any().node.manifests().pendingReassignments())
+                    .hasSize(3)
+                    .allMatch(reassignment -> reassignment.targetBrokerId() != 4);
         });
         report();
         BalanceDescription limited = describe();
-        assertThat(limited.underWay()).hasSize(3);
+        assertThat(limited.inProgress()).hasSize(3);
         assertThat(limited.movesInLastMinute()).isEqualTo(3);
         assertThat(limited.movesAllowed()).isZero();
         assertThat(limited.restingPartitions()).isEqualTo(3);
         set("balance.enabled", "false");
-        await(() -> assertThat(any().node.manifests().wishes()).isEmpty());
+        await(() -> assertThat(any().node.manifests().pendingReassignments()).isEmpty());
         PartitionRegistration other =
                 Objects.requireNonNull(topic().partitions().get(0));
         assertThat(get(any().controller

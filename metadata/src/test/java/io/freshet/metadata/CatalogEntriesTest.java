@@ -43,11 +43,11 @@ class CatalogEntriesTest {
     void oneOfManyWritersWins() {
         TestNode.format(directory);
         try (TestNode node = TestNode.start(directory)) {
-            List<CompletableFuture<Boolean>> answers = IntStream.range(0, 20)
+            List<CompletableFuture<Boolean>> responses = IntStream.range(0, 20)
                     .mapToObj(i -> node.controller.swapCatalogEntries(
                             List.of(new EntryChange("a", null, Integer.toString(i)))))
                     .toList();
-            assertThat(answers.stream().filter(TestNode::get)).hasSize(1);
+            assertThat(responses.stream().filter(TestNode::get)).hasSize(1);
         }
     }
 

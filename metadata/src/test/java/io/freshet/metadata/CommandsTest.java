@@ -75,7 +75,7 @@ class CommandsTest {
     }
 
     @Test
-    void answersARepeatedCommitAsTheFirst() {
+    void respondsToARepeatedCommitAsTheFirst() {
         long stream = newStream("t");
         long other = newStream("u");
         long object = node.reserveId();
@@ -88,7 +88,7 @@ class CommandsTest {
     }
 
     @Test
-    void refusesFencedEpochsAndDeletedStreams() {
+    void rejectsFencedEpochsAndDeletedStreams() {
         CreatableTopicResult topic = node.createTopic("t", 1);
         long stream = node.stream(topic.topicId(), 0);
         SegmentCommit old = node.segment(stream, 0, 10, 1);
@@ -148,9 +148,9 @@ class CommandsTest {
         long object = node.reserveId();
         node.commit(object, node.segment(stream, 0, 10, object));
         Uuid unknown = Uuid.randomUuid();
-        Map<Uuid, ApiError> answers = TestNode.get(node.controller.deleteTopics(List.of(topic.topicId(), unknown)));
-        assertThat(answers.getOrDefault(topic.topicId(), ABSENT).error()).isEqualTo(Errors.NONE);
-        assertThat(answers.getOrDefault(unknown, ABSENT).error()).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        Map<Uuid, ApiError> responses = TestNode.get(node.controller.deleteTopics(List.of(topic.topicId(), unknown)));
+        assertThat(responses.getOrDefault(topic.topicId(), ABSENT).error()).isEqualTo(Errors.NONE);
+        assertThat(responses.getOrDefault(unknown, ABSENT).error()).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
         assertThat(node.node.manifests().stream(stream)).isEmpty();
         assertThat(node.node.manifests().streamId(topic.topicId(), 1)).isEmpty();
         assertThat(node.node.manifests().retiredObjects(10))
@@ -159,7 +159,7 @@ class CommandsTest {
     }
 
     @Test
-    void answersBadTopicsWithKafkasErrors() {
+    void respondsToBadTopicsWithKafkasErrors() {
         node.createTopic("a.b", 1);
         assertThat(node.createTopic("a.b", 1).errorCode()).isEqualTo(Errors.TOPIC_ALREADY_EXISTS.code());
         assertThat(node.createTopic("a_b", 1).errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());

@@ -90,17 +90,17 @@ class ElectedCommandsTest {
                     .leaderNode()
                     .orElseThrow()
                     .id();
-            List<CompletableFuture<IdRange>> asked = new ArrayList<>();
+            List<CompletableFuture<IdRange>> requested = new ArrayList<>();
             nodes.forEach((id, node) -> {
                 if (id != leader) {
                     for (int i = 0; i < 50; i++) {
-                        asked.add(node.controller.reserveObjectIds(1));
+                        requested.add(node.controller.reserveObjectIds(1));
                     }
                 }
             });
             quorum.stop(leader);
-            nodes.values().forEach(node -> asked.add(node.controller.reserveObjectIds(1)));
-            for (CompletableFuture<IdRange> ids : asked) {
+            nodes.values().forEach(node -> requested.add(node.controller.reserveObjectIds(1)));
+            for (CompletableFuture<IdRange> ids : requested) {
                 assertThat(given.add(TestNode.get(ids).first()))
                         .as("given once")
                         .isTrue();

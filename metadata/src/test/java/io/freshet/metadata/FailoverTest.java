@@ -14,7 +14,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class FailoverTest {
     private final Map<Integer, RegisteredBroker> registered = new HashMap<>();
     private TestNode node;
 
-    /** Runs with the real clock, and jumps when it is told to. */
+    /** Follows the real clock, and can be advanced by the test. */
     private static final class SetClock implements Clock {
         private final AtomicLong aheadNs = new AtomicLong();
 
@@ -122,7 +122,7 @@ class FailoverTest {
                 List.of(lanes));
     }
 
-    private HeartbeatAnswer beat(int id, boolean isReady, boolean wantsShutdown) {
+    private HeartbeatResponse beat(int id, boolean isReady, boolean wantsShutdown) {
         RegisteredBroker broker = session(id);
         return get(node.controller.heartbeat(
                 new BrokerHeartbeat(id, broker.brokerEpoch(), broker.offset(), isReady, wantsShutdown)));
@@ -130,7 +130,7 @@ class FailoverTest {
 
     private void join(int id, String... lanes) {
         register(id, lanes);
-        assertThat(beat(id, true, false)).isEqualTo(new HeartbeatAnswer(false, false, false, SESSION_MS));
+        assertThat(beat(id, true, false)).isEqualTo(new HeartbeatResponse(false, false, false, SESSION_MS));
     }
 
     /** Lets time pass in small steps; the brokers named send heartbeats meanwhile, the others are silent. */
@@ -174,7 +174,7 @@ class FailoverTest {
     }
 
     @Test
-    void isFencedUntilItsFirstHeartbeatSaysReady() {
+    void isFencedUntilItsFirstHeartbeatReportsReady() {
         register(1);
         assertThat(broker(1).fenced()).isTrue();
         assertThat(beat(1, false, false).isFenced()).isTrue();
@@ -184,7 +184,7 @@ class FailoverTest {
     }
 
     @Test
-    void refusesAnOldEpochAndASessionThatIsOver() {
+    void rejectsAnOldEpochAndASessionThatIsOver() {
         join(1);
         RegisteredBroker old = session(1);
         join(1);
@@ -195,7 +195,7 @@ class FailoverTest {
         assertThat(broker(2).fenced()).isFalse();
         await(() -> assertThat(node.node.manifests().member(1).orElseThrow().isLapsed())
                 .isTrue());
-        assertThat(beat(1, true, false)).isEqualTo(new HeartbeatAnswer(true, false, true, SESSION_MS));
+        assertThat(beat(1, true, false)).isEqualTo(new HeartbeatResponse(true, false, true, SESSION_MS));
         join(1);
         assertThat(node.node.manifests().member(1).orElseThrow().isLapsed()).isFalse();
     }
@@ -440,19 +440,19 @@ class FailoverTest {
     }
 
     @Test
-    void wishesForTheMovesOfABrokerThatWantsToStop() {
+    void requestsTheMovesOfABrokerThatWantsToStop() {
         join(1, "s3");
         node.createTopic("t", 6);
         join(2, "s3");
         join(3, "s3");
-        long version = node.node.manifests().wishesVersion();
+        long version = node.node.manifests().reassignmentsVersion();
         assertThat(beat(1, true, true).mayShutDown()).isFalse();
         assertThat(broker(1).inControlledShutdown()).isTrue();
-        await(() -> assertThat(node.node.manifests().wishes())
+        await(() -> assertThat(node.node.manifests().pendingReassignments())
                 .hasSize(6)
-                .extracting(MoveWish::targetBrokerId)
+                .extracting(PendingReassignment::targetBrokerId)
                 .containsOnly(2, 3));
-        assertThat(node.node.manifests().wishesVersion()).isNotEqualTo(version);
+        assertThat(node.node.manifests().reassignmentsVersion()).isNotEqualTo(version);
     }
 
     @Test

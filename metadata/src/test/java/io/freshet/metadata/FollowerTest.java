@@ -105,7 +105,7 @@ class FollowerTest {
     }
 
     @Test
-    void anAnswerIsPutTogetherWithWhatIsAppliedWhileItIsOnItsWay() {
+    void aResponseIsPutTogetherWithWhatIsAppliedWhileItIsInFlight() {
         changes.run(voter, 60);
         try (TestNode follower = follower(LONG_GRACE_MS, 2)) {
             for (int round = 0; round < 10; round++) {
@@ -116,7 +116,7 @@ class FollowerTest {
                 List<StreamState> waiting = led(voter).stream()
                         .filter(stream -> !isReadable(follower, stream.streamId()))
                         .toList();
-                commands.letGo(); // the leader answers as of now: the follower has seen all of it as changes
+                commands.letGo(); // the response is current: the follower has seen all of it as changes
                 changes.run(voter, 10);
                 for (StreamState stream : waiting) {
                     if (isLed(voter, stream.streamId())) {
@@ -129,12 +129,12 @@ class FollowerTest {
     }
 
     @Test
-    void givesUpWhatIsLedElsewhereAndTakesItBack() {
+    void releasesWhatIsLedElsewhereAndTakesItBack() {
         long stream = streamOn(FOLLOWER_ID, "moving");
         commit(stream, 5);
         try (TestNode follower = follower(0, 100)) {
             requireSame(follower);
-            int asked = commands.sent.get();
+            int requested = commands.sent.get();
             move(stream, TestNode.NODE_ID);
             commit(stream, 3);
             TestNode.get(follower.node.awaitOffset(voter.node.image().offset()));
@@ -145,7 +145,7 @@ class FollowerTest {
             assertThat(rows(follower).get("MANIFESTS")).isZero();
             move(stream, FOLLOWER_ID);
             requireSame(follower);
-            assertThat(commands.sent.get()).isGreaterThan(asked);
+            assertThat(commands.sent.get()).isGreaterThan(requested);
             commit(stream, 3);
             requireSame(follower);
             assertThat(follower.node.manifests().segments(stream, 0, ALL)).hasSize(11);
@@ -253,20 +253,20 @@ class FollowerTest {
     }
 
     @Test
-    void asksForNothingThatIsMadeWhileItFollows() {
+    void asksForNothingThatIsCreatedWhileItFollows() {
         try (TestNode follower = follower(LONG_GRACE_MS, 100)) {
-            int asked = commands.sent.get();
+            int requested = commands.sent.get();
             voter.createTopic("new", 6);
             List<StreamState> led = led(voter);
             assertThat(led).hasSize(3);
             led.forEach(stream -> commit(stream.streamId(), 4));
             requireSame(follower);
-            assertThat(commands.sent.get()).isEqualTo(asked);
+            assertThat(commands.sent.get()).isEqualTo(requested);
         }
     }
 
     @Test
-    void refusesEveryQuestionThatItCannotAnswer() {
+    void rejectsEveryRequestThatItCannotServe() {
         long mine = streamOn(FOLLOWER_ID, "mine");
         long other = streamOn(TestNode.NODE_ID, "other");
         commit(mine, 3);
@@ -276,14 +276,14 @@ class FollowerTest {
             Manifests partial = follower.node.manifests();
             assertThat(follower.node.keepsEverything()).isFalse();
             assertThat(voter.node.keepsEverything()).isTrue();
-            assertRefused(ErrorKind.UNAVAILABLE, () -> partial.segments(other, 0, 1));
-            assertRefused(ErrorKind.UNAVAILABLE, () -> partial.segments(123_456, 0, 1));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.isObjectKnown(object));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.isObjectKnown(object + 1_000_000));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.objectStates(List.of(object)));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.objectStates(List.of()));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.objects(0, 1));
-            assertRefused(ErrorKind.INTERNAL, () -> partial.retiredObjects(1));
+            assertRejected(ErrorKind.UNAVAILABLE, () -> partial.segments(other, 0, 1));
+            assertRejected(ErrorKind.UNAVAILABLE, () -> partial.segments(123_456, 0, 1));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.isObjectKnown(object));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.isObjectKnown(object + 1_000_000));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.objectStates(List.of(object)));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.objectStates(List.of()));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.objects(0, 1));
+            assertRejected(ErrorKind.INTERNAL, () -> partial.retiredObjects(1));
             assertThat(partial.stream(other)).isEqualTo(voter.node.manifests().stream(other));
             assertThat(partial.streamIds(0, ALL))
                     .isEqualTo(voter.node.manifests().streamIds(0, ALL));
@@ -320,12 +320,12 @@ class FollowerTest {
                 assertThat(TestNode.get(leader.readManifests(query)).pages().get(0))
                         .isEqualTo(new ManifestPages.Page(streamId, whole.segments(streamId, 3, 1_000), true));
             }
-            assertRefused(ErrorKind.INVALID, () -> TestNode.get(leader.readObjects(0, StateQueries.MAX_OBJECTS + 1)));
+            assertRejected(ErrorKind.INVALID, () -> TestNode.get(leader.readObjects(0, StateQueries.MAX_OBJECTS + 1)));
         }
     }
 
     @Test
-    void asksAnewAfterARestart() {
+    void asksAgainAfterARestart() {
         changes.run(voter, 60);
         try (TestNode follower = follower(LONG_GRACE_MS, 3)) {
             requireSame(follower);
@@ -391,7 +391,7 @@ class FollowerTest {
     }
 
     @Test
-    void aNodeThatNeedsEverythingRefusesASnapshotOfAPart() {
+    void aNodeThatNeedsEverythingRejectsASnapshotOfAPart() {
         changes.run(voter, 60);
         try (TestNode follower = follower(LONG_GRACE_MS, 3)) {
             requireSame(follower);
@@ -417,14 +417,15 @@ class FollowerTest {
     }
 
     @Test
-    void waitsForALeaderThatAnswers() {
+    void waitsForALeaderThatResponds() {
         long stream = streamOn(FOLLOWER_ID, "mine");
         commit(stream, 3);
         follower(LONG_GRACE_MS, 3).close(); // what it has applied it knows, but for manifests
         commands.leave(TestNode.NODE_ID);
         try (TestNode follower = follower(LONG_GRACE_MS, 3)) {
             CompletableFuture<Void> kept = follower.node.manifestKept(stream);
-            assertRefused(ErrorKind.UNAVAILABLE, () -> follower.node.manifests().segments(stream, 0, 1));
+            assertRejected(
+                    ErrorKind.UNAVAILABLE, () -> follower.node.manifests().segments(stream, 0, 1));
             assertThat(kept).isNotDone();
             commands.join(TestNode.NODE_ID, voter.node);
             TestNode.get(kept);
@@ -439,17 +440,18 @@ class FollowerTest {
         follower(LONG_GRACE_MS, 3).close();
         commands.knowNoQueries(true);
         try (TestNode follower = follower(LONG_GRACE_MS, 3)) {
-            int asked = commands.sent.get();
-            await().until(() -> commands.sent.get() > asked + 1);
-            assertRefused(ErrorKind.INVALID, () -> TestNode.get(follower.controller.readObjectStates(List.of(1L))));
-            assertRefused(ErrorKind.UNAVAILABLE, () -> follower.node.manifests().segments(stream, 0, 1));
+            int requested = commands.sent.get();
+            await().until(() -> commands.sent.get() > requested + 1);
+            assertRejected(ErrorKind.INVALID, () -> TestNode.get(follower.controller.readObjectStates(List.of(1L))));
+            assertRejected(
+                    ErrorKind.UNAVAILABLE, () -> follower.node.manifests().segments(stream, 0, 1));
             commands.knowNoQueries(false);
             requireSame(follower);
         }
     }
 
-    private static void assertRefused(ErrorKind kind, ThrowingCallable question) {
-        assertThatThrownBy(question)
+    private static void assertRejected(ErrorKind kind, ThrowingCallable request) {
+        assertThatThrownBy(request)
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(kind));
     }

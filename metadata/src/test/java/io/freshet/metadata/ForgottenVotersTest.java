@@ -40,7 +40,7 @@ class ForgottenVotersTest {
     private final Uuid secondDirectory = Uuid.randomUuid();
 
     @Test
-    void aLeaderThatTheRestOfTheLogDoesNotKnowIsFoundAnew() throws Exception {
+    void aLeaderThatTheRestOfTheLogDoesNotKnowIsFoundAgain() throws Exception {
         MetadataFormat.format(path(FIRST), clusterId, FIRST, firstDirectory, "localhost", port(FIRST));
         MetadataFormat.formatObserver(path(SECOND), clusterId, SECOND, secondDirectory);
         MetadataFormat.formatObserver(path(OBSERVER), clusterId, OBSERVER, Uuid.randomUuid());
@@ -66,7 +66,7 @@ class ForgottenVotersTest {
                     StandardCopyOption.REPLACE_EXISTING); // it is flushed with each write, the log is not
             TestNode.delete(path(OBSERVER));
             Files.move(flushed, path(OBSERVER));
-            raft.leave("localhost:" + port(FIRST)); // who does not lead says where the leader is
+            raft.leave("localhost:" + port(FIRST)); // a non-leader returns the leader's address
             try (TestNode observer = observe()) {
                 second.createTopic("after", 1);
                 requireSame(observer, second);
@@ -114,7 +114,7 @@ class ForgottenVotersTest {
                 .setPort(port(SECOND)));
         await().untilAsserted(
                         () -> { // until it has caught up
-                            AddRaftVoterResponseData added = (AddRaftVoterResponseData) ask(
+                            AddRaftVoterResponseData added = (AddRaftVoterResponseData) send(
                                     leader,
                                     new AddRaftVoterRequestData()
                                             .setClusterId(clusterId)
@@ -128,7 +128,7 @@ class ForgottenVotersTest {
     }
 
     private void removeFirst(TestNode leader) {
-        RemoveRaftVoterResponseData removed = (RemoveRaftVoterResponseData) ask(
+        RemoveRaftVoterResponseData removed = (RemoveRaftVoterResponseData) send(
                 leader,
                 new RemoveRaftVoterRequestData()
                         .setClusterId(clusterId)
@@ -138,8 +138,8 @@ class ForgottenVotersTest {
         assertThat(Errors.forCode(removed.errorCode())).isEqualTo(Errors.NONE);
     }
 
-    private static ApiMessage ask(TestNode leader, ApiMessage request, ApiKeys key) {
-        return TestNode.get(leader.node.answerPeer(request, key.latestVersion()));
+    private static ApiMessage send(TestNode leader, ApiMessage request, ApiKeys key) {
+        return TestNode.get(leader.node.handlePeerRequest(request, key.latestVersion()));
     }
 
     private static void requireSame(TestNode observer, TestNode voter) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Levels: what older nodes cannot read is not written before all are new and the operator has said so. */
+/** Records that older nodes cannot read are written only after all nodes are upgraded and the operator has raised the feature level. */
 class FreshetVersionTest {
     private static final Range OLD = new Range(FreshetVersion.SINGLE, FreshetVersion.SINGLE);
     private static final Range NEW = FreshetVersion.SUPPORTED;

@@ -46,12 +46,12 @@ class HistoryTest {
         }
         TestNode.delete(directory.resolve(LOG));
         TestNode.copy(directory("backup").resolve(LOG), directory.resolve(LOG));
-        requireSound(directory, "old");
+        requireIntact(directory, "old");
     }
 
-    /** A voter that was formatted anew under its old id, where its tables were left. */
+    /** A voter is reformatted under its old id while its tables remain. */
     @Test
-    void forgetsTablesOfADirectoryThatWasFormattedAnew() {
+    void forgetsTablesOfADirectoryThatWasReformatted() {
         Path directory = directory("a");
         TestNode.format(directory);
         String clusterId = MetadataFormat.clusterId(directory);
@@ -62,21 +62,21 @@ class HistoryTest {
         }
         TestNode.copy(directory.resolve(MANIFESTS), directory("b").resolve(MANIFESTS));
         MetadataFormat.format(directory("b"), clusterId, TestNode.NODE_ID, Uuid.randomUuid(), "localhost", 9093);
-        requireSound(directory("b"));
+        requireIntact(directory("b"));
     }
 
-    /** What is acknowledged is in the tables, and also after the next start, and in tables that are made anew. */
-    private static void requireSound(Path directory, String... topics) {
-        Uuid made;
+    /** Checks that acknowledged changes are in the tables, including after a restart and after the tables are rebuilt. */
+    private static void requireIntact(Path directory, String... topics) {
+        Uuid created;
         try (TestNode node = TestNode.start(directory).register()) {
             assertThat(node.node.image().topics().topicsByName().keySet()).containsExactlyInAnyOrder(topics);
             assertThat(node.node.manifests().streamIds(0, 100)).hasSize(topics.length);
-            made = node.createTopic("new", 1).topicId();
-            append(node, made);
+            created = node.createTopic("new", 1).topicId();
+            append(node, created);
         }
         RecoveryTest.Contents before;
         try (TestNode node = TestNode.start(directory)) {
-            assertThat(node.node.manifests().segments(node.stream(made, 0), 0, 10))
+            assertThat(node.node.manifests().segments(node.stream(created, 0), 0, 10))
                     .hasSize(1);
             before = RecoveryTest.Contents.of(node.node);
         }
@@ -99,11 +99,11 @@ class HistoryTest {
     void followsALeaderThatCutsItsHistory() {
         Path directory = directory("quorum");
         try (TestQuorum quorum = TestQuorum.start(directory, FreshetVersion.SUPPORTED)) {
-            makeTopics(quorum, "old");
+            createTopics(quorum, "old");
             for (String log : List.of("node-1/" + LOG, "node-2/" + LOG)) {
                 TestNode.copy(directory.resolve(log), directory("backup").resolve(log));
             }
-            makeTopics(quorum, "lost1", "lost2", "lost3", "lost4");
+            createTopics(quorum, "lost1", "lost2", "lost3", "lost4");
             // The first that goes takes part in no later election: else it might win the next one, with what the others
             // have lost.
             List.of(3, 1, 2).forEach(quorum::stop);
@@ -113,7 +113,7 @@ class HistoryTest {
             }
             start(quorum, 1, 2);
             start(quorum, 3);
-            makeTopics(quorum, "new1", "new2", "new3", "new4", "new5", "new6");
+            createTopics(quorum, "new1", "new2", "new3", "new4", "new5", "new6");
             TestNode restored = Objects.requireNonNull(quorum.nodes.get(1));
             TestNode cut = Objects.requireNonNull(quorum.nodes.get(3));
             TestNode.get(restored.controller.barrier());
@@ -140,7 +140,7 @@ class HistoryTest {
         }
     }
 
-    private static void makeTopics(TestQuorum quorum, String... names) {
+    private static void createTopics(TestQuorum quorum, String... names) {
         TestNode node = Objects.requireNonNull(quorum.nodes.get(1)).register();
         for (String name : names) {
             assertThat(node.createTopic(name, 1).errorCode()).isZero();
@@ -148,7 +148,7 @@ class HistoryTest {
     }
 
     @Test
-    void refusesALogWhoseBeginningNothingHolds() throws IOException {
+    void rejectsALogWhoseBeginningNothingHolds() throws IOException {
         Path directory = directory("a");
         new MetadataRebuild(TestNode.NODE_ID, 0)
                 .finish(

@@ -87,7 +87,7 @@ final class LocalCommandNetwork implements AutoCloseable {
                         new FreshetException(ErrorKind.UNAVAILABLE, "Nobody listens at " + to));
             }
             sent.incrementAndGet();
-            return gate.thenCompose(open -> node.answerCommand(asReceived(command)));
+            return gate.thenCompose(open -> node.handleCommand(asReceived(command)));
         }
 
         @Override

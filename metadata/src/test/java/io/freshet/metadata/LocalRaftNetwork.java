@@ -39,12 +39,12 @@ final class LocalRaftNetwork {
     private final Map<String, QuorumNode> nodes = new ConcurrentHashMap<>();
     final Map<ApiKeys, AtomicInteger> sent = new ConcurrentHashMap<>();
 
-    /** From now on {@code node} answers at {@code address} (host:port). */
+    /** Makes {@code node} reachable at {@code address} (host:port). */
     void join(String address, QuorumNode node) {
         nodes.put(address, node);
     }
 
-    /** Nobody answers at {@code address} any more. */
+    /** Makes {@code address} unreachable. */
     void leave(String address) {
         nodes.remove(address);
     }
@@ -76,8 +76,8 @@ final class LocalRaftNetwork {
         ApiMessage body = AbstractRequest.parseRequest(key, received.apiVersion(), new ByteBufferAccessor(wire))
                 .request
                 .data();
-        return receiver.answerPeer(body, received.apiVersion()).thenApply(answer -> {
-            ByteBuffer back = write(SendBuilder.buildResponseSend(header.toResponseHeader(), answer, version));
+        return receiver.handlePeerRequest(body, received.apiVersion()).thenApply(response -> {
+            ByteBuffer back = write(SendBuilder.buildResponseSend(header.toResponseHeader(), response, version));
             back.getInt();
             ResponseHeader.parse(back, header.toResponseHeader().headerVersion());
             return AbstractResponse.parseResponse(key, new ByteBufferAccessor(back), version)
@@ -85,7 +85,7 @@ final class LocalRaftNetwork {
         });
     }
 
-    /** What a server's listener says for its node before that is given a vote. */
+    /** The response that a server's listener returns for its node before the node becomes a voter. */
     private static ApiVersionsResponseData versions() {
         ApiVersionsResponseData.SupportedFeatureKeyCollection features =
                 new ApiVersionsResponseData.SupportedFeatureKeyCollection();

@@ -61,7 +61,7 @@ class MirroredCommandsTest {
 
     private static final class Committing implements ClusterController {
         @Override
-        public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
+        public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
             return CompletableFuture.completedFuture(null);
         }
     }

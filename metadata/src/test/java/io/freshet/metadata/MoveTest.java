@@ -49,7 +49,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves that somebody asks for: reassignments, elections, draining, handing over; and where new partitions go. */
+/** Tests requested moves (reassignments, elections, draining, hand-overs) and the placement of new partitions. */
 class MoveTest {
     @TempDir
     Path directory;
@@ -136,14 +136,14 @@ class MoveTest {
     private Map<Integer, Errors> elect(ElectionType type, String topic, Integer... partitions) {
         ElectLeadersRequestData request = new ElectLeadersRequestData().setElectionType(type.value);
         request.topicPartitions().add(new TopicPartitions().setTopic(topic).setPartitions(Arrays.asList(partitions)));
-        Map<Integer, Errors> answers = new TreeMap<>();
+        Map<Integer, Errors> responses = new TreeMap<>();
         for (PartitionResult result : get(node.controller.electLeaders(request))
                 .replicaElectionResults()
                 .get(0)
                 .partitionResult()) {
-            answers.put(result.partitionId(), Errors.forCode(result.errorCode()));
+            responses.put(result.partitionId(), Errors.forCode(result.errorCode()));
         }
-        return answers;
+        return responses;
     }
 
     private List<Boolean> handOver(int brokerId, PartitionHandOver... partitions) {
@@ -163,7 +163,7 @@ class MoveTest {
         assertThat(list(now.isr)).containsExactly(3, 1);
         assertThat(now.leader).isEqualTo(1);
         assertThat(now.addingReplicas).isEmpty();
-        assertThat(node.node.manifests().wishes()).isEmpty();
+        assertThat(node.node.manifests().pendingReassignments()).isEmpty();
     }
 
     @Test
@@ -175,7 +175,7 @@ class MoveTest {
         assertThat(list(meanwhile.addingReplicas)).containsExactly(3, 4);
         assertThat(list(meanwhile.removingReplicas)).containsExactly(1, 2);
         assertThat(meanwhile.leader).isEqualTo(1);
-        assertThat(node.node.manifests().wishes()).containsExactly(new MoveWish(id, 0, 3));
+        assertThat(node.node.manifests().pendingReassignments()).containsExactly(new PendingReassignment(id, 0, 3));
         assertThat(handOver(1, new PartitionHandOver(id, 0, meanwhile.leaderEpoch + 1, 3)))
                 .containsExactly(false);
         assertThat(handOver(1, new PartitionHandOver(id, 0, meanwhile.leaderEpoch, 3)))
@@ -187,7 +187,7 @@ class MoveTest {
         assertThat(now.leaderEpoch).isEqualTo(meanwhile.leaderEpoch + 1);
         assertThat(now.addingReplicas).isEmpty();
         assertThat(now.removingReplicas).isEmpty();
-        assertThat(node.node.manifests().wishes()).isEmpty();
+        assertThat(node.node.manifests().pendingReassignments()).isEmpty();
         assertThat(reassign("t", 0, null)).isEqualTo(Errors.NO_REASSIGNMENT_IN_PROGRESS);
     }
 
@@ -198,16 +198,16 @@ class MoveTest {
         assertThat(reassign("t", 0, List.of(4, 2))).isEqualTo(Errors.NONE);
         assertThat(list(partition("t", 0).replicas)).containsExactly(4, 2, 1);
         assertThat(list(partition("t", 0).addingReplicas)).containsExactly(4);
-        assertThat(node.node.manifests().wishes()).containsExactly(new MoveWish(id, 0, 4));
+        assertThat(node.node.manifests().pendingReassignments()).containsExactly(new PendingReassignment(id, 0, 4));
         assertThat(reassign("t", 0, null)).isEqualTo(Errors.NONE);
         assertThat(list(partition("t", 0).replicas)).containsExactlyInAnyOrder(1, 2);
         assertThat(partition("t", 0).addingReplicas).isEmpty();
         assertThat(partition("t", 0).removingReplicas).isEmpty();
-        assertThat(node.node.manifests().wishes()).isEmpty();
+        assertThat(node.node.manifests().pendingReassignments()).isEmpty();
     }
 
     @Test
-    void refusesWhatKafkaRefuses() {
+    void rejectsWhatKafkaRejects() {
         topic("t", List.of(1, 2));
         assertThat(reassign("none", 0, List.of(1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(reassign("t", 7, List.of(1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -220,12 +220,12 @@ class MoveTest {
     }
 
     @Test
-    void aPreferredElectionIsAWish() {
+    void aPreferredElectionIsAPendingReassignment() {
         Uuid id = topic("t", List.of(1, 2), List.of(2, 1), List.of(3, 1));
         reassign("t", 0, List.of(2, 1));
         assertThat(elect(ElectionType.PREFERRED, "t", 0, 1, 9))
                 .isEqualTo(Map.of(0, Errors.NONE, 1, Errors.ELECTION_NOT_NEEDED, 9, Errors.UNKNOWN_TOPIC_OR_PARTITION));
-        assertThat(node.node.manifests().wishes()).containsExactly(new MoveWish(id, 0, 2));
+        assertThat(node.node.manifests().pendingReassignments()).containsExactly(new PendingReassignment(id, 0, 2));
         assertThat(handOver(1, new PartitionHandOver(id, 0, partition("t", 0).leaderEpoch, 2)))
                 .containsExactly(true);
         assertThat(list(partition("t", 0).replicas)).containsExactly(2, 1);
@@ -257,7 +257,7 @@ class MoveTest {
     }
 
     @Test
-    void aLeaderThatTakesItsPartitionAnewVoidsAnEarlierHandOver() {
+    void aLeaderThatTakesItsPartitionAgainVoidsAnEarlierHandOver() {
         Uuid id = topic("t", List.of(1, 2));
         reassign("t", 0, List.of(3, 4));
         PartitionRegistration before = partition("t", 0);
@@ -269,7 +269,7 @@ class MoveTest {
         assertThat(now.leaderEpoch).isEqualTo(before.leaderEpoch + 1);
         assertThat(list(now.addingReplicas)).containsExactly(3, 4);
         assertThat(list(now.replicas)).isEqualTo(list(before.replicas));
-        assertThat(node.node.manifests().wishes()).containsExactly(new MoveWish(id, 0, 3));
+        assertThat(node.node.manifests().pendingReassignments()).containsExactly(new PendingReassignment(id, 0, 3));
         assertThat(handOver(1, lost)).containsExactly(false);
         assertThat(handOver(1, new PartitionHandOver(id, 0, now.leaderEpoch, 3)))
                 .containsExactly(true);
@@ -283,8 +283,8 @@ class MoveTest {
                 Map.of(broker, Map.of("broker.drained", new ConfigChange(AlterConfigOp.OpType.SET, "true"))), false));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
-                .until(() -> !node.node.manifests().wishes().isEmpty());
-        assertThat(node.node.manifests().wishes()).containsExactly(new MoveWish(id, 0, 2));
+                .until(() -> !node.node.manifests().pendingReassignments().isEmpty());
+        assertThat(node.node.manifests().pendingReassignments()).containsExactly(new PendingReassignment(id, 0, 2));
         assertThat(handOver(1, new PartitionHandOver(id, 0, partition("t", 0).leaderEpoch, 2)))
                 .containsExactly(true);
         node.createTopic("u", 8);
@@ -304,21 +304,29 @@ class MoveTest {
         get(node.controller.drainBroker(1, true));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
-                .until(() -> node.node.manifests().wishes().size() == 6);
+                .until(() -> node.node.manifests().pendingReassignments().size() == 6);
         Map<Integer, Integer> targets = new TreeMap<>();
-        node.node.manifests().wishes().forEach(wish -> targets.merge(wish.targetBrokerId(), 1, Integer::sum));
+        node.node
+                .manifests()
+                .pendingReassignments()
+                .forEach(reassignment -> targets.merge(reassignment.targetBrokerId(), 1, Integer::sum));
         assertThat(targets).isEqualTo(Map.of(2, 2, 3, 2, 4, 2));
         node.createTopic("u", 6);
         for (int i = 0; i < 6; i++) {
             assertThat(partition("u", i).leader).isNotEqualTo(1);
         }
-        for (MoveWish wish : node.node.manifests().wishes()) {
-            int epoch = partition("t", wish.partition()).leaderEpoch;
+        for (PendingReassignment reassignment : node.node.manifests().pendingReassignments()) {
+            int epoch = partition("t", reassignment.partition()).leaderEpoch;
             assertThat(handOver(
-                            1, new PartitionHandOver(wish.topicId(), wish.partition(), epoch, wish.targetBrokerId())))
+                            1,
+                            new PartitionHandOver(
+                                    reassignment.topicId(),
+                                    reassignment.partition(),
+                                    epoch,
+                                    reassignment.targetBrokerId())))
                     .containsExactly(true);
         }
-        assertThat(node.node.manifests().wishes()).isEmpty();
+        assertThat(node.node.manifests().pendingReassignments()).isEmpty();
         assertThat(node.node.manifests().member(1).orElseThrow().isDrained()).isTrue();
         join(1, null);
         assertThat(node.node.manifests().member(1).orElseThrow().isDrained()).isTrue();
@@ -329,22 +337,22 @@ class MoveTest {
     }
 
     @Test
-    void aSnapshotKeepsBrokersWishesAndLanes() {
+    void aSnapshotKeepsBrokersReassignmentsAndLanes() {
         Uuid id = topic("t", List.of(1, 2), List.of(2));
         get(node.controller.drainBroker(3, true));
         reassign("t", 0, List.of(2, 4));
         List<MemberState> members = node.node.manifests().members();
-        List<MoveWish> wishes = node.node.manifests().wishes();
+        List<PendingReassignment> pendingReassignments = node.node.manifests().pendingReassignments();
         assertThat(members)
                 .extracting(MemberState::brokerId, MemberState::isDrained, MemberState::walLanes)
                 .contains(tuple(3, true, List.of("s3")), tuple(4, false, List.of("s3")));
-        assertThat(wishes).containsExactly(new MoveWish(id, 0, 2));
+        assertThat(pendingReassignments).containsExactly(new PendingReassignment(id, 0, 2));
         assertThat(get(node.node.snapshotNow())).isTrue();
         node.close();
         TestNode.delete(directory.resolve("manifests"));
         node = TestNode.start(directory);
         assertThat(node.node.manifests().members()).isEqualTo(members);
-        assertThat(node.node.manifests().wishes()).isEqualTo(wishes);
+        assertThat(node.node.manifests().pendingReassignments()).isEqualTo(pendingReassignments);
     }
 
     @Test

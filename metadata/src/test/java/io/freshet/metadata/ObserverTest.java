@@ -174,7 +174,7 @@ class ObserverTest {
                                         .setEpoch(id.epoch()))
                                 .setPosition(position))));
         var response = (FetchSnapshotResponseData)
-                TestNode.get(voter.node.answerPeer(request, ApiKeys.FETCH_SNAPSHOT.latestVersion()));
+                TestNode.get(voter.node.handlePeerRequest(request, ApiKeys.FETCH_SNAPSHOT.latestVersion()));
         return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 
@@ -188,7 +188,7 @@ class ObserverTest {
                                 .setCurrentLeaderEpoch(leaderEpoch)
                                 .setLastFetchedEpoch(leaderEpoch)
                                 .setFetchOffset(voter.node.image().offset() - lag))));
-        TestNode.get(voter.node.answerPeer(request, ApiKeys.FETCH.latestVersion()));
+        TestNode.get(voter.node.handlePeerRequest(request, ApiKeys.FETCH.latestVersion()));
     }
 
     /** The cleaner runs once a minute on Raft's thread, which has polled again when the second commit completes. */
@@ -211,7 +211,7 @@ class ObserverTest {
     }
 
     @Test
-    void findsTheLeaderAnewWhenAPowerFailureTookItsLog() throws Exception {
+    void findsTheLeaderAgainWhenAPowerFailureTookItsLog() throws Exception {
         change(30);
         TestNode before = observer();
         requireSame(before);
@@ -264,7 +264,7 @@ class ObserverTest {
     }
 
     @Test
-    void refusesCommandsAndNamesTheLeader() {
+    void rejectsCommandsAndNamesTheLeader() {
         try (TestNode observer = observer()) {
             assertThatThrownBy(() -> observer.createTopic("here", 1))
                     .isInstanceOfSatisfying(
@@ -275,7 +275,7 @@ class ObserverTest {
     }
 
     @Test
-    void refusesADirectoryThatIsFormattedAndAnObserverWithoutVoters() {
+    void rejectsADirectoryThatIsFormattedAndAnObserverWithoutVoters() {
         Path formatted = directory.resolve("voter");
         assertThatThrownBy(() -> MetadataFormat.formatObserver(
                         formatted, voter.node.clusterId(), OBSERVER_ID, Uuid.randomUuid()))

@@ -12,7 +12,7 @@ import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.log.RaftLogSettings;
 import io.freshet.metadata.mirror.MirrorMode;
-import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.metadata.mirror.MirrorReader;
 import io.freshet.metadata.mirror.MirrorSession;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.metadata.mirror.MirrorStart;
@@ -256,7 +256,7 @@ class QuorumMirrorTest {
 
     private QuorumRestore.Restored restore(String name, int id, boolean isRunning) {
         QuorumRestore restore =
-                new QuorumRestore(direct, MirrorReading.clusterId(direct).orElseThrow(), Randomness.secure());
+                new QuorumRestore(direct, MirrorReader.clusterId(direct).orElseThrow(), Randomness.secure());
         return restore.restore(
                 temp.resolve(name).resolve("node-" + id),
                 id,
@@ -317,7 +317,7 @@ class QuorumMirrorTest {
     /** Reads a copy of the bucket, because the leader may be deleting segments. */
     private Set<String> mirroredTopics() {
         MemoryMirrorStore copy = new MemoryMirrorStore(new ConcurrentSkipListMap<>(bucket));
-        return MirroredTopics.read(copy, MirrorReading.clusterId(copy).orElseThrow()).stream()
+        return MirroredTopics.read(copy, MirrorReader.clusterId(copy).orElseThrow()).stream()
                 .map(MirroredTopic::name)
                 .collect(Collectors.toSet());
     }

@@ -27,7 +27,7 @@ class QuorumNodeTest {
     Path directory;
 
     @Test
-    void refusesAnUnformattedDirectoryAndNamesTheCommand() {
+    void rejectsAnUnformattedDirectoryAndNamesTheCommand() {
         assertThatThrownBy(() -> TestNode.start(directory))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))
@@ -36,7 +36,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void refusesASecondFormatAndAnotherNodeId() {
+    void rejectsASecondFormatAndAnotherNodeId() {
         TestNode.format(directory);
         assertThat(MetadataFormat.isFormatted(directory)).isTrue();
         assertThatThrownBy(() -> TestNode.format(directory)).hasMessageContaining("already formatted");
@@ -66,7 +66,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void writesASnapshotByItselfWhenTheLogHasGrown() throws IOException {
+    void writesASnapshotAutomaticallyWhenTheLogHasGrown() throws IOException {
         TestNode.format(directory);
         Path log = directory.resolve("__cluster_metadata-0");
         MetadataImage before;
@@ -98,10 +98,10 @@ class QuorumNodeTest {
         long stream;
         MetadataImage before;
         try (TestNode node = TestNode.start(directory).register()) {
-            CreatableTopicResult made = node.createTopic("orders", 3);
-            assertThat(made.errorCode()).isEqualTo(Errors.NONE.code());
-            assertThat(made.replicationFactor()).isEqualTo((short) 3);
-            topicId = made.topicId();
+            CreatableTopicResult created = node.createTopic("orders", 3);
+            assertThat(created.errorCode()).isEqualTo(Errors.NONE.code());
+            assertThat(created.replicationFactor()).isEqualTo((short) 3);
+            topicId = created.topicId();
             stream = node.stream(topicId, 1);
             long object = node.reserveId();
             assertThat(node.commit(object, node.segment(stream, 0, 10, object))).isEmpty();
@@ -139,7 +139,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void tellsAListenerThePresentAndThenEveryChange() {
+    void notifiesAListenerOfThePresentAndThenEveryChange() {
         TestNode.format(directory);
         try (TestNode node = TestNode.start(directory).register()) {
             Uuid first = node.createTopic("first", 1).topicId();
@@ -161,7 +161,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void makesAThousandPartitionsWithinTwoSeconds() {
+    void createsAThousandPartitionsWithinTwoSeconds() {
         TestNode.format(directory);
         try (TestNode node = TestNode.start(directory).register()) {
             long beganNs = System.nanoTime();

@@ -28,7 +28,7 @@ final class RandomChanges {
     private final Random random;
     private final List<Uuid> topics = new ArrayList<>();
     private int replaced;
-    private int refused;
+    private int rejected;
 
     RandomChanges(long seed) {
         this.random = new Random(seed);
@@ -44,9 +44,9 @@ final class RandomChanges {
         return replaced;
     }
 
-    /** Streams of which a replacement was refused. */
-    int refused() {
-        return refused;
+    /** The number of streams for which a replacement was rejected. */
+    int rejected() {
+        return rejected;
     }
 
     void run(TestNode node, int count) {
@@ -142,7 +142,7 @@ final class RandomChanges {
         assertThat(TestNode.get(node.controller.replaceSegments(replacement)))
                 .as("a repeat")
                 .isEqualTo(wrong);
-        refused += wrong.size();
+        rejected += wrong.size();
         replaced += (int) removed.stream()
                         .mapToLong(StreamSegment::streamId)
                         .distinct()
@@ -158,7 +158,7 @@ final class RandomChanges {
         return new ArrayList<>(segments.subList(from, from + 1 + random.nextInt(segments.size() - from)));
     }
 
-    /** Cuts what {@code run} covers anew. */
+    /** Splits the range that {@code run} covers into new segments. */
     private void insert(List<StreamSegment> run, List<Long> objects, List<StreamSegment> inserted) {
         long end = run.get(run.size() - 1).endOffset();
         for (long start = run.get(0).startOffset(); start < end; ) {
@@ -202,7 +202,7 @@ final class RandomChanges {
         }
     }
 
-    /** Refused, with nothing changed, if the seal names an end of a living stream that objects do not reach. */
+    /** Rejected without effect if the seal has an end offset for an existing stream that the objects do not reach. */
     private static void free(TestNode node, WalState wal) {
         try {
             TestNode.get(node.controller.trimWal(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()));

@@ -82,7 +82,7 @@ class RecoveryTest {
             assertThat(expected.segments()).isNotEmpty();
             assertThat(expected.wals()).isNotEmpty();
             assertThat(changes.replaced()).isPositive();
-            requireSound(expected, node.node);
+            requireIntact(expected, node.node);
             TestNode.copy(directory, beforeSnapshot);
             assertThat(TestNode.get(node.node.snapshotNow())).isTrue();
         }
@@ -96,7 +96,7 @@ class RecoveryTest {
         try (TestNode node = TestNode.start(directory).register()) {
             changes.run(node, 60);
             expected = Contents.of(node.node);
-            requireSound(expected, node.node);
+            requireIntact(expected, node.node);
             nextObject = node.reserveId();
         }
         TestNode.delete(directory.resolve("manifests"));
@@ -116,11 +116,11 @@ class RecoveryTest {
         try (TestNode node = TestNode.start(directory).register()) {
             for (int i = 0; i < 250; i++) {
                 changes.step(node);
-                requireSound(Contents.of(node.node), node.node);
+                requireIntact(Contents.of(node.node), node.node);
             }
         }
         assertThat(changes.replaced()).as("seed %d", seed).isGreaterThan(10);
-        assertThat(changes.refused()).as("seed %d", seed).isPositive();
+        assertThat(changes.rejected()).as("seed %d", seed).isPositive();
     }
 
     @Test
@@ -168,7 +168,7 @@ class RecoveryTest {
     }
 
     /** Manifests without gaps, and objects that are live or retired exactly as manifests name them. */
-    private static void requireSound(Contents contents, QuorumNode node) {
+    private static void requireIntact(Contents contents, QuorumNode node) {
         Map<Long, Integer> live = new TreeMap<>();
         Map<Long, Long> ends = new HashMap<>();
         for (StreamSegment segment : contents.segments()) {

@@ -57,9 +57,12 @@ class ReplacementTest {
         SegmentReplacement both = replacement(
                 List.of(ofStream, ofOther),
                 List.of(old(stream, 0, 10, first), old(stream, 10, 20, second), old(other, 0, 10, first)),
-                List.of(made(stream, 0, 20, ofStream), made(other, 0, 4, ofOther), made(other, 4, 10, ofOther)));
+                List.of(
+                        created(stream, 0, 20, ofStream),
+                        created(other, 0, 4, ofOther),
+                        created(other, 4, 10, ofOther)));
         assertThat(replace(both)).isEmpty();
-        assertThat(segments(stream)).containsExactly(made(stream, 0, 20, ofStream));
+        assertThat(segments(stream)).containsExactly(created(stream, 0, 20, ofStream));
         assertThat(segments(other)).extracting(StreamSegment::objectId).containsExactly(ofOther, ofOther, second);
         assertThat(objects())
                 .containsExactly(
@@ -72,12 +75,12 @@ class ReplacementTest {
     }
 
     @Test
-    void refusesTheStreamsThatHaveChangedAndTakesTheOthers() {
+    void rejectsTheStreamsThatHaveChangedAndTakesTheOthers() {
         long object = node.reserveId();
         SegmentReplacement half = replacement(
                 List.of(object),
                 List.of(old(stream, 0, 10, second), old(other, 0, 10, first)),
-                List.of(made(stream, 0, 10, object), made(other, 0, 10, object)));
+                List.of(created(stream, 0, 10, object), created(other, 0, 10, object)));
         assertThat(replace(half)).containsExactly(stream);
         assertThat(segments(stream)).extracting(StreamSegment::objectId).containsExactly(first, second);
         assertThat(segments(other)).extracting(StreamSegment::objectId).containsExactly(object, second);
@@ -91,19 +94,19 @@ class ReplacementTest {
         TestNode.get(node.controller.trimStream(stream, 0, 10));
         long trimmed = node.reserveId();
         SegmentReplacement late = replacement(
-                List.of(trimmed), List.of(old(stream, 0, 10, first)), List.of(made(stream, 0, 10, trimmed)));
+                List.of(trimmed), List.of(old(stream, 0, 10, first)), List.of(created(stream, 0, 10, trimmed)));
         assertThat(replace(late)).containsExactly(stream);
         assertThat(retired()).containsExactly(trimmed);
         assertThat(replace(late)).containsExactly(stream);
 
         long shorter = node.reserveId();
         assertThat(replace(replacement(
-                        List.of(shorter), List.of(old(other, 0, 9, first)), List.of(made(other, 0, 9, shorter)))))
+                        List.of(shorter), List.of(old(other, 0, 9, first)), List.of(created(other, 0, 9, shorter)))))
                 .containsExactly(other);
         TestNode.get(node.controller.deleteTopics(List.of(topic)));
         long gone = node.reserveId();
         assertThat(replace(replacement(
-                        List.of(gone), List.of(old(stream, 10, 20, second)), List.of(made(stream, 10, 20, gone)))))
+                        List.of(gone), List.of(old(stream, 10, 20, second)), List.of(created(stream, 10, 20, gone)))))
                 .containsExactly(stream);
         assertThat(retired()).containsExactlyInAnyOrder(trimmed, shorter, gone);
     }
@@ -113,12 +116,12 @@ class ReplacementTest {
         long winner = node.reserveId();
         long loser = node.reserveId();
         assertThat(replace(replacement(
-                        List.of(winner), List.of(old(other, 0, 10, first)), List.of(made(other, 0, 10, winner)))))
+                        List.of(winner), List.of(old(other, 0, 10, first)), List.of(created(other, 0, 10, winner)))))
                 .isEmpty();
         assertThat(replace(replacement(
                         List.of(loser),
                         List.of(old(other, 0, 10, first), old(other, 10, 20, second)),
-                        List.of(made(other, 0, 20, loser)))))
+                        List.of(created(other, 0, 20, loser)))))
                 .containsExactly(other);
         assertThat(segments(other)).extracting(StreamSegment::objectId).containsExactly(winner, second);
         assertThat(retired()).containsExactly(loser);
@@ -132,9 +135,9 @@ class ReplacementTest {
         assertThat(replace(replacement(
                         List.of(object, dead),
                         List.of(old(stream, 0, 10, first), old(stream, 10, 20, second)),
-                        List.of(made(stream, 0, 5, dead), made(stream, 5, 20, object)))))
+                        List.of(created(stream, 0, 5, dead), created(stream, 5, 20, object)))))
                 .isEmpty();
-        assertThat(segments(stream)).containsExactly(made(stream, 5, 20, object));
+        assertThat(segments(stream)).containsExactly(created(stream, 5, 20, object));
         assertThat(retired()).as("its only segment is below the start").containsExactly(dead);
         assertThat(node.node.manifests().stream(stream).orElseThrow().startOffset())
                 .isEqualTo(5);
@@ -150,16 +153,17 @@ class ReplacementTest {
     }
 
     @Test
-    void refusesAltogetherWhatIsWrongInItself() {
+    void rejectsAltogetherWhatIsWrongInItself() {
         long object = node.reserveId();
         List<StreamSegment> old = List.of(old(stream, 0, 10, first), old(stream, 10, 20, second));
-        List<StreamSegment> good = List.of(made(stream, 0, 20, object));
+        List<StreamSegment> good = List.of(created(stream, 0, 20, object));
         requireInvalid(replacement(List.of(object), old, List.of()), "both removed and inserted segments");
         requireInvalid(replacement(List.of(object), List.of(), good), "both removed and inserted segments");
-        requireInvalid(replacement(List.of(object), old, List.of(made(stream, 0, 19, object))), "cover");
-        requireInvalid(replacement(List.of(object), old, List.of(made(stream, 1, 20, object))), "cover");
+        requireInvalid(replacement(List.of(object), old, List.of(created(stream, 0, 19, object))), "cover");
+        requireInvalid(replacement(List.of(object), old, List.of(created(stream, 1, 20, object))), "cover");
         requireInvalid(
-                replacement(List.of(object), old, List.of(made(stream, 0, 9, object), made(stream, 10, 20, object))),
+                replacement(
+                        List.of(object), old, List.of(created(stream, 0, 9, object), created(stream, 10, 20, object))),
                 "gap");
         requireInvalid(replacement(List.of(object), List.of(old.get(1), old.get(0)), good), "gap");
         requireInvalid(replacement(List.of(object), List.of(old.get(0), old.get(0)), good), "gap");
@@ -167,7 +171,7 @@ class ReplacementTest {
         requireInvalid(replacement(List.of(), List.of(), List.of()), "no new object");
         requireInvalid(replacement(List.of(object, object), old, good), "twice");
         requireInvalid(
-                replacement(List.of(object + 1), old, List.of(made(stream, 0, 20, object + 1))), "never reserved");
+                replacement(List.of(object + 1), old, List.of(created(stream, 0, 20, object + 1))), "never reserved");
         assertThat(segments(stream)).extracting(StreamSegment::objectId).containsExactly(first, second);
         assertThat(node.node.manifests().isObjectKnown(object)).isFalse();
     }
@@ -175,8 +179,8 @@ class ReplacementTest {
     @Test
     void isFencedByANewerRegistration() {
         long object = node.reserveId();
-        SegmentReplacement late =
-                replacement(List.of(object), List.of(old(stream, 0, 10, first)), List.of(made(stream, 0, 10, object)));
+        SegmentReplacement late = replacement(
+                List.of(object), List.of(old(stream, 0, 10, first)), List.of(created(stream, 0, 10, object)));
         node.register();
         requireKind(ErrorKind.FENCED, late);
         assertThat(segments(stream)).extracting(StreamSegment::objectId).containsExactly(first, second);
@@ -217,7 +221,7 @@ class ReplacementTest {
         return new StreamSegment(streamId, start, end, objectId, 10, 5, 6);
     }
 
-    private static StreamSegment made(long streamId, long start, long end, long objectId) {
+    private static StreamSegment created(long streamId, long start, long end, long objectId) {
         return new StreamSegment(streamId, start, end, objectId, 7, 1, 2);
     }
 

@@ -21,7 +21,7 @@ class SnapshotLimitTest {
     @Test
     void aSnapshotThatEarlierReleasesCouldNotReadIsAbandoned() {
         List<ApiMessageAndVersion> written = new ArrayList<>();
-        SnapshotWriting.Limit limit = new SnapshotWriting.Limit(1_000, written::add);
+        SnapshotWriteTask.Limit limit = new SnapshotWriteTask.Limit(1_000, written::add);
         ApiMessageAndVersion rows =
                 new RowsRecord((byte) 1, List.of(new RowsRecord.Row(new byte[8], new byte[400]))).versioned();
 

@@ -25,7 +25,7 @@ class StoreOfBrokersTest {
     void whoeverRegistersFirstDecidesUntilAnOperatorDoes(@TempDir Path directory) {
         TestNode.format(directory);
         try (TestNode node = TestNode.start(directory)) {
-            register(node, 3, null); // of a version that tells none
+            register(node, 3, null); // a version that reports no store
             register(node, 1, FIRST);
             assertThatThrownBy(() -> register(node, 2, SECOND))
                     .hasMessageContainingAll(
@@ -33,9 +33,9 @@ class StoreOfBrokersTest {
                             FIRST.storeId().toString(),
                             SECOND.storeId().toString());
             register(node, 2, FIRST);
-            StoreMark byWord = new StoreMark(SECOND.storeId(), 5);
-            register(node, 2, byWord);
-            assertThat(MemberState.store(node.node.manifests().members())).contains(byWord);
+            StoreMark confirmed = new StoreMark(SECOND.storeId(), 5);
+            register(node, 2, confirmed);
+            assertThat(MemberState.store(node.node.manifests().members())).contains(confirmed);
             assertThatThrownBy(() -> register(node, 1, FIRST)).hasMessageContaining("not mounted");
             register(node, 3, null);
         }

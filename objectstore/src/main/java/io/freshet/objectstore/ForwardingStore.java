@@ -21,8 +21,8 @@ public abstract class ForwardingStore implements ObjectStore {
     }
 
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source) {
-        return store.putPieces(key, source);
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source) {
+        return store.putChunks(key, source);
     }
 
     @Override

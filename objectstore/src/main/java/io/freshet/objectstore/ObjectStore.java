@@ -11,33 +11,30 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects under string keys, strongly consistent: a read, stat or list that begins after a put or delete completed sees
- * it. Safe for use by many threads. Futures fail with a {@link FreshetException} whose kind is
- * UNAVAILABLE (gave up after retries), THROTTLED (503 slow-down), DENIED, INVALID, MISSING (no such object or bucket),
- * INDETERMINATE (a conditional put whose outcome could not be found out) or CORRUPT (short or damaged answer). They may
- * complete on any thread: continuations must not block.
+ * A strongly consistent store of objects with string keys: a read, stat or list sees every put and delete that completed before it started.
+ * Thread-safe. Futures fail with a {@link FreshetException} whose kind is UNAVAILABLE (retries exhausted), THROTTLED (503 slow-down),
+ * DENIED, INVALID, MISSING (no such object or bucket), INDETERMINATE (a conditional put with an unknown outcome) or CORRUPT (truncated or
+ * damaged response). They may complete on any thread, so continuations must not block.
  *
- * <p>Keys are 1 to 900 bytes of {@code [A-Za-z0-9._/-]}, never begin or end with '/', hold no empty, "." or ".." part.
- * The buffers of a body are read between position and limit and left untouched; they must not change until the future
- * completes.
+ * <p>Keys are 1 to 900 bytes of {@code [A-Za-z0-9._/-]}, do not begin or end with '/', and contain no empty, "." or ".." segment. The
+ * buffers of a body are read between position and limit and are not modified. They must not change until the future completes.
  */
 public interface ObjectStore extends AutoCloseable {
     /** Writes the object whole, replacing any older one; durable when complete. Large bodies go up in parts. */
     CompletableFuture<Void> put(String key, List<ByteBuffer> body);
 
     /**
-     * As {@link #put}, of bytes that need not be in memory at the same time. Nothing is under the key, or the older object
-     * is, until all pieces are written. What failed leaves no object, at worst parts that the store's own rule removes; the
-     * caller starts over with a new source.
+     * Like {@link #put}, but the data need not be in memory all at once. The key remains absent, or keeps its previous object, until all
+     * chunks are written. A failed put leaves no object, but may leave parts for the store's lifecycle rule to remove. The caller retries
+     * with a new source.
      */
-    default CompletableFuture<Void> putPieces(String key, PieceSource source) {
-        return PieceSource.collect(source).thenCompose(body -> put(key, body));
+    default CompletableFuture<Void> putChunks(String key, ChunkSource source) {
+        return ChunkSource.collect(source).thenCompose(body -> put(key, body));
     }
 
     /**
-     * Writes the object only if the key does not exist; durable when complete. Of many racing writers exactly one gets
-     * CREATED. A lost answer is settled inside by reading the object back (its nonce), so that ALREADY_EXISTS always
-     * means somebody else's object.
+     * Writes the object only if the key does not exist; durable on completion. Exactly one of several concurrent writers gets CREATED. A
+     * lost response is resolved internally by reading the object's nonce, so ALREADY_EXISTS always means another writer's object.
      */
     CompletableFuture<PutOutcome> putIfAbsent(String key, List<ByteBuffer> body);
 

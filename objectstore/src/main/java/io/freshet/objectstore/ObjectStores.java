@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The one entrance to object stores. A store is named by a URI:
+ * The factory for all object stores. A URI identifies a store:
  *
  * <ul>
  *   <li>{@code file:///path} or {@code file://relative/path}, as it is or with %-escapes, with {@code threads} (8), {@code readThreads} (one per processor, 2 to 4),
@@ -41,7 +41,7 @@ import java.util.TreeSet;
  *   <li>{@code memory:name}, empty each time it is opened.
  * </ul>
  *
- * <p>All take {@code maxAttempts} (6): tries of a request that fails with a retriable kind.
+ * <p>All take {@code maxAttempts} (6): the maximum attempts for a request that fails with a retriable kind.
  */
 public final class ObjectStores {
     private static final Set<String> COMMON_PARAMETERS = Set.of("maxAttempts");
@@ -152,7 +152,7 @@ public final class ObjectStores {
             throw StoreUri.invalid("Object store URI has no directory; use file:///absolute/path or file://relative");
         }
         return new FileSettings(
-                FolderUri.folder(uri.target()),
+                DirectoryUri.directory(uri.target()),
                 uri.number("threads", 8, 1, 256),
                 uri.number("readThreads", readThreads(), 1, 256),
                 uri.number("openFiles", 256, 1, 100_000),

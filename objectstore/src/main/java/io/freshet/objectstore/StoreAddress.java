@@ -7,14 +7,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where other programs find a store's objects.
+ * The location of a store's objects, for external programs.
  *
- * @param location scheme, bucket or folder, and prefix; a slash and the object's key follow
- * @param endpoint of an S3 server other than AWS
- * @param region of the bucket, if it is named
- * @param isPathStyle whether the bucket stands in the path instead of the host name
- * @param encryption the algorithm of server-side encryption, as S3 names it; empty for the default of the bucket
- * @param kmsKey the key for that algorithm; empty for the default of the account
+ * @param location the scheme, bucket or directory, and prefix, to which a slash and the object's key are appended
+ * @param endpoint the endpoint of an S3 server other than AWS
+ * @param region the bucket's region, if specified
+ * @param isPathStyle whether the bucket is in the path instead of the host name
+ * @param encryption S3's name of the server-side encryption algorithm; empty for the bucket's default
+ * @param kmsKey the key for that algorithm; empty for the account's default
  */
 public record StoreAddress(
         String location,

@@ -4,7 +4,7 @@ package io.freshet.objectstore;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 
-/** The rules for keys, prefixes and page sizes that hold for every store; breaking one is INVALID. */
+/** Validates keys, prefixes and page sizes for all stores. Violations fail with INVALID. */
 public final class StoreArguments {
     /** Longest key in bytes. */
     public static final int MAX_KEY_BYTES = 900;

@@ -50,14 +50,14 @@ public final class StoreProbe {
     }
 
     /**
-     * Completes when every property holds. Fails with the kind of the first error (INVALID for a store that breaks a
-     * promise); the message says which property failed and what to do.
+     * Completes if the store has all required properties. Otherwise fails with the kind of the first error, which is INVALID for a violated
+     * guarantee. The message contains the failed property and the remedy.
      */
     public static CompletableFuture<Void> check(ObjectStore store, Scheduler scheduler, Randomness randomness) {
         return new StoreProbe(store, scheduler, randomness.nextUuid().toString()).run();
     }
 
-    /** Completes when the store answers a listing, without writing; fails as {@link #check} does. */
+    /** Completes when the store responds to a list request. It writes nothing, and fails like {@link #check}. */
     public static CompletableFuture<Void> checkListing(ObjectStore store, Scheduler scheduler, Randomness randomness) {
         return new StoreProbe(store, scheduler, randomness.nextUuid().toString()).listed();
     }
@@ -196,15 +196,15 @@ public final class StoreProbe {
                 throw new FreshetException(
                         cause.kind(),
                         "Object store " + store.describe() + " failed the startup check '" + what + "': "
-                                + cause.getMessage() + (saysWhatToDo(cause) ? "" : "; to fix this, " + advice),
+                                + cause.getMessage() + (isActionable(cause) ? "" : "; to fix this, " + advice),
                         cause);
             }
             return null;
         });
     }
 
-    /** What the store itself answered comes with an advice of its own, which fits better unless a right is missing. */
-    private static boolean saysWhatToDo(FreshetException failure) {
+    /** An error from the store already includes more specific advice, unless it is about a missing permission. */
+    private static boolean isActionable(FreshetException failure) {
         return failure.kind() == ErrorKind.THROTTLED
                 || (failure.getCause() != null && failure.kind() != ErrorKind.DENIED);
     }

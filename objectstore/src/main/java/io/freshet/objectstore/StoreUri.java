@@ -73,7 +73,7 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         return new StoreUri(scheme, target, all);
     }
 
-    /** Refuses every parameter whose name is not in {@code known}. */
+    /** Rejects any parameter that is not in {@code known}. */
     void requireOnly(Set<String> known) {
         for (String name : parameters.keySet()) {
             if (known.contains(name)) {
@@ -106,21 +106,21 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
                 .orElse(absent);
     }
 
-    int number(String name, int absent, int least, int most) {
-        return text(name).map(value -> inRange(name, value, least, most)).orElse(absent);
+    int number(String name, int absent, int min, int max) {
+        return text(name).map(value -> inRange(name, value, min, max)).orElse(absent);
     }
 
-    private static int inRange(String name, String value, int least, int most) {
+    private static int inRange(String name, String value, int min, int max) {
         try {
             int number = Integer.parseInt(value);
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Said below, with the range.
+            // Reported below, with the valid range.
         }
-        throw invalid("Object store parameter " + name + " is '" + value + "'; it must be an integer from " + least
-                + " to " + most);
+        throw invalid("Object store parameter " + name + " is '" + value + "'; it must be an integer from " + min
+                + " to " + max);
     }
 
     String choice(String name, String absent, List<String> choices) {
@@ -144,7 +144,7 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
                             + "'; a host name must not contain '_': use another host name or the server's IP address");
                 }
             } catch (IllegalArgumentException e) {
-                // Said below, with an example.
+                // Reported below, with an example.
             }
             throw invalid(
                     "Object store parameter " + name + " is '" + value + "'; use http://host:port or https://host");

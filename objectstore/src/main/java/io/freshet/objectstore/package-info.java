@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The object store port {@link io.freshet.objectstore.ObjectStore} and its one entrance
- * {@link io.freshet.objectstore.ObjectStores}. Kinds of stores live in sub-packages (s3, file, memory) behind the inner
- * port in {@code driver}; {@code retry} and {@code metrics} wrap them, {@code fault} makes trouble for tests. All calls are asynchronous; a store brings its own bounded threads.
+ * The {@link io.freshet.objectstore.ObjectStore} interface and its only factory, {@link io.freshet.objectstore.ObjectStores}. The
+ * subpackages s3, file and memory implement the internal interface in {@code driver}; {@code retry} and {@code metrics} wrap them, and
+ * {@code fault} injects faults for tests. All calls are asynchronous, and each store has its own bounded thread pools.
  */
 @NullMarked
 package io.freshet.objectstore;

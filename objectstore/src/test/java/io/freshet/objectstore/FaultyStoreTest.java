@@ -21,7 +21,7 @@ class FaultyStoreTest extends ObjectStoreContract {
     void open() {
         Randomness seeded = seeded(42);
         Faults faults = Faults.seeded(
-                seeded, 0.2, 0, List.of(Effect.LOST_REQUEST, Effect.LOST_ANSWER, Effect.SLOW_DOWN, Effect.TRUNCATED));
+                seeded, 0.2, 0, List.of(Effect.LOST_REQUEST, Effect.LOST_RESPONSE, Effect.SLOW_DOWN, Effect.TRUNCATED));
         MemoryDriver memory = new MemoryDriver("faulty", Clock.system());
         store = fixture.over(new FaultyDriver(memory, faults, fixture.scheduler, seeded), StoreFixture.FAST);
     }

@@ -134,13 +134,13 @@ class FileStoreTest extends ObjectStoreContract {
 
     @ParameterizedTest
     @CsvSource({"1048576, 1048576", "1048577, 5000", "5000001, 1300003", "8388608, 2097152", "6000000, 1052671"})
-    void largeObjectsAreTheSamePastThePageCacheAndThroughIt(int sizeBytes, int pieceBytes) throws IOException {
+    void largeObjectsAreTheSamePastThePageCacheAndThroughIt(int sizeBytes, int chunkBytes) throws IOException {
         byte[] bytes = randomBytes(sizeBytes, sizeBytes);
         try (ObjectStore cached = fixture.open("file://" + directory + "?direct=false")) {
-            get(store.putPieces("direct", pieces(bytes, pieceBytes)));
-            get(cached.putPieces("cached", pieces(bytes, pieceBytes)));
+            get(store.putChunks("direct", chunks(bytes, chunkBytes)));
+            get(cached.putChunks("cached", chunks(bytes, chunkBytes)));
 
-            if (Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()) && pieceBytes >= 1 << 20) {
+            if (Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()) && chunkBytes >= 1 << 20) {
                 assertThat(isInPageCache(directory.resolve("direct"))).isFalse();
             }
             assertThat(directory.resolve("direct")).hasBinaryContent(bytes);
@@ -161,7 +161,7 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void keysThatCannotBothBeFilesAreRefused() {
+    void keysThatCannotBothBeFilesAreRejected() {
         get(store.put("clash/a", text("x")));
         assertFails(store.put("clash/a/b", text("y")), ErrorKind.INVALID);
         assertFails(store.putIfAbsent("clash", text("y")), ErrorKind.INVALID);
@@ -169,12 +169,12 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aLostAnswerIsSettledByTheNonceInTheFilesAttributes() throws IOException {
+    void aLostResponseIsSettledByTheNonceInTheFilesAttributes() throws IOException {
         FileStore fileStore = Files.getFileStore(directory);
         Assumptions.assumeTrue(
                 fileStore.supportsFileAttributeView(UserDefinedFileAttributeView.class),
                 "the temporary directory's file system has no extended attributes");
-        ScriptedFaults faults = new ScriptedFaults().then(Fault.Op.CREATE, Fault.of(Effect.LOST_ANSWER));
+        ScriptedFaults faults = new ScriptedFaults().then(Fault.Op.CREATE, Fault.of(Effect.LOST_RESPONSE));
         FileDriver driver = FileDriver.open(new FileSettings(directory, 2, 2, 4, true, true), Clock.system());
         try (ObjectStore faulty = fixture.over(
                 new FaultyDriver(driver, faults, fixture.scheduler, fixture.randomness), StoreFixture.FAST)) {
@@ -205,7 +205,7 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aMissingFolderIsMadeByTheFirstWriteOnly() {
+    void aMissingDirectoryIsCreatedByTheFirstWriteOnly() {
         Path missing = directory.resolve("volume/store");
         try (ObjectStore other = fixture.open("file://" + missing)) {
             assertThat(get(other.stat("a"))).isEmpty();
@@ -217,7 +217,7 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aFolderThatVanishesUnderTheStoreIsNotMadeAnew() throws IOException {
+    void aDirectoryThatVanishesUnderTheStoreIsNotRecreated() throws IOException {
         Path volume = directory.resolve("volume");
         try (ObjectStore other = fixture.over(
                 FileDriver.open(new FileSettings(volume, 2, 2, 4, true, true), Clock.system()), StoreFixture.FAST)) {
@@ -229,24 +229,24 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aFolderMayHaveSpacesAndUmlautsInItsName() {
-        Path folder = directory.resolve("Mess daten 100%/S\u00fcd?");
-        try (ObjectStore other = fixture.open(folder.toUri().toString())) {
+    void aDirectoryMayHaveSpacesAndUmlautsInItsName() {
+        Path dir = directory.resolve("Mess daten 100%/S\u00fcd?");
+        try (ObjectStore other = fixture.open(dir.toUri().toString())) {
             get(other.put("a", text("x")));
         }
-        assertThat(folder.resolve("a")).exists();
+        assertThat(dir.resolve("a")).exists();
     }
 
     @Test
-    void aFolderThatWasMadeWithEscapesInItsNameStillOpens() throws IOException {
+    void aDirectoryThatWasCreatedWithEscapesInItsNameStillOpens() throws IOException {
         Path escaped = Files.createDirectories(directory.resolve("Mess%20daten"));
         Path plain = directory.resolve("Mess daten");
-        assertThat(FolderUri.folder(escaped.toString())).isEqualTo(plain);
+        assertThat(DirectoryUri.directory(escaped.toString())).isEqualTo(plain);
         Files.createDirectories(escaped.resolve("data"));
-        assertThat(FolderUri.folder(escaped.toString())).isEqualTo(escaped);
-        assertThat(FolderUri.folder(plain.toString())).isEqualTo(plain);
-        assertThat(FolderUri.folder("a%20b/c")).isEqualTo(Path.of("a b/c"));
-        assertThat(FolderUri.folder("/100%/c")).isEqualTo(Path.of("/100%/c"));
+        assertThat(DirectoryUri.directory(escaped.toString())).isEqualTo(escaped);
+        assertThat(DirectoryUri.directory(plain.toString())).isEqualTo(plain);
+        assertThat(DirectoryUri.directory("a%20b/c")).isEqualTo(Path.of("a b/c"));
+        assertThat(DirectoryUri.directory("/100%/c")).isEqualTo(Path.of("/100%/c"));
     }
 
     @Test

@@ -111,7 +111,7 @@ abstract class ObjectStoreContract {
     }
 
     @Test
-    void secondPutIfAbsentIsRefusedAndChangesNothing() {
+    void secondPutIfAbsentIsRejectedAndChangesNothing() {
         assertThat(get(store().putIfAbsent("cond/k", text("first")))).isEqualTo(PutOutcome.CREATED);
         assertThat(get(store().putIfAbsent("cond/k", text("again")))).isEqualTo(PutOutcome.ALREADY_EXISTS);
         assertThat(readText("cond/k", 5)).isEqualTo("first");
@@ -209,12 +209,12 @@ abstract class ObjectStoreContract {
         assertThat(back.slice(first.length, second.length)).isEqualTo(ByteBuffer.wrap(second));
     }
 
-    /** Gives {@code bytes} in pieces of {@code pieceBytes}, in two buffers each, on another thread. */
-    static PieceSource pieces(byte[] bytes, int pieceBytes) {
+    /** Provides {@code bytes} on another thread, in chunks of {@code chunkBytes} with two buffers each. */
+    static ChunkSource chunks(byte[] bytes, int chunkBytes) {
         int[] position = {0};
         return () -> CompletableFuture.supplyAsync(() -> {
             int from = position[0];
-            int end = Math.min(bytes.length, from + pieceBytes);
+            int end = Math.min(bytes.length, from + chunkBytes);
             position[0] = end;
             int middle = (from + end) / 2;
             return List.of(ByteBuffer.wrap(bytes, from, middle - from), ByteBuffer.wrap(bytes, middle, end - middle));
@@ -223,10 +223,10 @@ abstract class ObjectStoreContract {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1000, 16 << 20, (16 << 20) + 1, 40_000_001})
-    void writesObjectsPieceByPiece(int sizeBytes) {
+    void writesObjectsInChunks(int sizeBytes) {
         byte[] bytes = randomBytes(sizeBytes, 9);
         get(store().put("pieces/" + sizeBytes, text("older")));
-        get(store().putPieces("pieces/" + sizeBytes, pieces(bytes, 3_000_000)));
+        get(store().putChunks("pieces/" + sizeBytes, chunks(bytes, 3_000_000)));
         assertThat(get(store().stat("pieces/" + sizeBytes)).orElseThrow().sizeBytes())
                 .isEqualTo(sizeBytes);
         if (sizeBytes > 0) {
@@ -235,20 +235,20 @@ abstract class ObjectStoreContract {
     }
 
     @Test
-    void piecesThatFailLeaveTheOlderObject() {
+    void chunksThatFailLeaveTheOlderObject() {
         get(store().put("pieces/failing", text("older")));
-        PieceSource sound = pieces(randomBytes(30_000_000, 10), 9_000_000);
+        ChunkSource intact = chunks(randomBytes(30_000_000, 10), 9_000_000);
         int[] given = {0};
         assertFails(
-                store().putPieces(
+                store().putChunks(
                                 "pieces/failing",
                                 () -> given[0]++ < 3
-                                        ? sound.next()
+                                        ? intact.next()
                                         : CompletableFuture.failedFuture(
                                                 new FreshetException(ErrorKind.CORRUPT, "a piece is damaged"))),
                 ErrorKind.CORRUPT);
         assertThat(readText("pieces/failing", 5)).isEqualTo("older");
-        assertFails(store().putPieces("/a", sound), ErrorKind.INVALID);
+        assertFails(store().putChunks("/a", intact), ErrorKind.INVALID);
     }
 
     @Test
@@ -322,7 +322,7 @@ abstract class ObjectStoreContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/a", "a/", "a//b", "a/./b", "..", "a/../b", "a b", "a~b", "ä"})
-    void refusesBadKeys(String key) {
+    void rejectsBadKeys(String key) {
         assertFails(store().put(key, text("x")), ErrorKind.INVALID);
         assertFails(store().putIfAbsent(key, text("x")), ErrorKind.INVALID);
         assertFails(store().read(key, 0, ByteBuffer.allocate(1)), ErrorKind.INVALID);
@@ -331,7 +331,7 @@ abstract class ObjectStoreContract {
     }
 
     @Test
-    void refusesBadArguments() {
+    void rejectsBadArguments() {
         assertFails(store().put("k".repeat(901), text("x")), ErrorKind.INVALID);
         assertFails(store().list("", "", 0), ErrorKind.INVALID);
         assertFails(store().list("", "", 1001), ErrorKind.INVALID);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The requests that are counted, and so paid for by the cost page, are those that an S3 server gets: each kind, each try. */
+/** The request counts, on which the cost report is based, match what an S3 server receives, for every request type and attempt. */
 class RequestCountsTest {
     private static final Map<String, String> KINDS = Map.of(
             "put", "put", "create", "put", "read", "get", "stat", "head", "settle", "head", "list", "list", "delete",
@@ -42,7 +42,7 @@ class RequestCountsTest {
         fixture.close();
     }
 
-    /** What the meters say, in the kinds of a bill. */
+    /** The meter values by billing category. */
     private Map<String, Integer> counted() {
         Map<String, Integer> counted = new TreeMap<>();
         fixture.meters.find("freshet.objectstore.requests").counters().forEach(counter -> {

@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Retries and the settling of lost answers, step by step: the scheduler runs each task at once and notes its delay. */
+/** Tests retries and the resolution of lost responses step by step. The scheduler runs each task immediately and records its delay. */
 class RetryTest {
     private static final RetryPolicy POLICY = new RetryPolicy(4, 100, 250);
 
@@ -58,7 +58,7 @@ class RetryTest {
 
     @Test
     void transientErrorsAreRetriedWithGrowingBoundedDelays() {
-        faults.then(Op.PUT, fault(Effect.LOST_REQUEST), fault(Effect.SLOW_DOWN), fault(Effect.LOST_ANSWER));
+        faults.then(Op.PUT, fault(Effect.LOST_REQUEST), fault(Effect.SLOW_DOWN), fault(Effect.LOST_RESPONSE));
         get(store.put("a", text("x")));
         assertThat(delays).hasSize(3);
         assertThat(delays.get(0)).isBetween(0L, 100L);
@@ -77,7 +77,7 @@ class RetryTest {
     }
 
     @Test
-    void givesUpAfterTheLastAttemptAndSaysSo() {
+    void failsAfterTheLastAttemptAndReportsIt() {
         faults.always(Op.STAT, fault(Effect.SLOW_DOWN));
         assertThatThrownBy(() -> get(store.stat("a")))
                 .hasMessageContaining("failed after 4 attempts")
@@ -87,7 +87,7 @@ class RetryTest {
     }
 
     @Test
-    void saysWhatElseTheTriesFailedWith() {
+    void reportsWhatElseTheTriesFailedWith() {
         faults.then(Op.STAT, fault(Effect.LOST_REQUEST), fault(Effect.LOST_REQUEST));
         faults.always(Op.STAT, fault(Effect.SLOW_DOWN));
         assertThatThrownBy(() -> get(store.stat("a")))
@@ -129,21 +129,21 @@ class RetryTest {
     }
 
     @Test
-    void aLostAnswerOfPutIfAbsentIsStillCreated() {
-        faults.then(Op.CREATE, fault(Effect.LOST_ANSWER));
+    void aLostResponseOfPutIfAbsentIsStillCreated() {
+        faults.then(Op.CREATE, fault(Effect.LOST_RESPONSE));
         assertThat(get(store.putIfAbsent("a", text("mine")))).isEqualTo(PutOutcome.CREATED);
     }
 
     @Test
-    void aRefusalAfterALostRequestIsSomebodyElsesObject() {
+    void aRejectionAfterALostRequestIsSomebodyElsesObject() {
         get(store.putIfAbsent("a", text("theirs")));
         faults.then(Op.CREATE, fault(Effect.LOST_REQUEST));
         assertThat(get(store.putIfAbsent("a", text("theirs")))).isEqualTo(PutOutcome.ALREADY_EXISTS);
     }
 
     @Test
-    void whenEveryAnswerIsLostTheNonceDecides() {
-        faults.always(Op.CREATE, fault(Effect.LOST_ANSWER));
+    void whenEveryResponseIsLostTheNonceDecides() {
+        faults.always(Op.CREATE, fault(Effect.LOST_RESPONSE));
         assertThat(get(store.putIfAbsent("a", text("mine")))).isEqualTo(PutOutcome.CREATED);
         faults.always(Op.CREATE, fault(Effect.LOST_REQUEST));
         assertThat(get(store.putIfAbsent("a", text("other")))).isEqualTo(PutOutcome.ALREADY_EXISTS);
@@ -152,7 +152,7 @@ class RetryTest {
 
     @Test
     void anOutcomeThatCannotBeLookedUpIsIndeterminate() {
-        faults.then(Op.CREATE, fault(Effect.LOST_ANSWER)).always(Op.SETTLE, fault(Effect.LOST_REQUEST));
+        faults.then(Op.CREATE, fault(Effect.LOST_RESPONSE)).always(Op.SETTLE, fault(Effect.LOST_REQUEST));
         assertThatThrownBy(() -> get(store.putIfAbsent("a", text("mine"))))
                 .hasMessageContaining("read the object back")
                 .isInstanceOfSatisfying(
@@ -176,7 +176,7 @@ class RetryTest {
     }
 
     @Test
-    void theSameSeedMakesTheSameFaults() {
+    void theSameSeedCreatesTheSameFaults() {
         assertThat(transcript(11)).isEqualTo(transcript(11)).isNotEqualTo(transcript(12));
     }
 
@@ -186,7 +186,7 @@ class RetryTest {
                 FaultyStoreTest.seeded(seed),
                 0.3,
                 50,
-                List.of(Effect.LOST_REQUEST, Effect.LOST_ANSWER, Effect.SLOW_DOWN));
+                List.of(Effect.LOST_REQUEST, Effect.LOST_RESPONSE, Effect.SLOW_DOWN));
         ObjectStore faulty = store(seeded, seed);
         for (int i = 0; i < 50; i++) {
             faulty.put("k" + i, text("x")).exceptionally(e -> null).join();

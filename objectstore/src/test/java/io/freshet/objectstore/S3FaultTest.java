@@ -28,12 +28,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The S3 store against a server whose every answer is scripted: slow-downs, broken bodies, lost answers, silence. */
+/** Tests the S3 store against a scripted server: throttling, damaged bodies, lost responses and hangs. */
 class S3FaultTest {
     private static final byte[] CONTENT = "0123456789".getBytes(StandardCharsets.US_ASCII);
 
     private final StoreFixture fixture = new StoreFixture();
-    private final Queue<Answer> script = new ConcurrentLinkedQueue<>();
+    private final Queue<Response> script = new ConcurrentLinkedQueue<>();
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final AtomicReference<String> nonce = new AtomicReference<>();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -41,7 +41,7 @@ class S3FaultTest {
     private HttpServer server;
     private ObjectStore store;
 
-    private interface Answer {
+    private interface Response {
         void to(HttpExchange exchange) throws IOException, InterruptedException;
     }
 
@@ -49,7 +49,7 @@ class S3FaultTest {
     void open() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
         String uri = "s3://b?endpoint=http://127.0.0.1:" + server.getAddress().getPort()
                 + "&pathStyle=true&attemptTimeoutMs=2000&partSizeMiB=5";
@@ -65,10 +65,10 @@ class S3FaultTest {
         fixture.close();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         exchange.getRequestBody().readAllBytes();
         requests.add(exchange.getRequestMethod());
-        Answer next = script.poll();
+        Response next = script.poll();
         try {
             if (next == null) {
                 status(501, "NotImplemented").to(exchange);
@@ -82,7 +82,7 @@ class S3FaultTest {
         }
     }
 
-    private static Answer status(int status, String code) {
+    private static Response status(int status, String code) {
         return exchange -> {
             byte[] body = ("<Error><Code>" + code + "</Code><Message>scripted</Message></Error>")
                     .getBytes(StandardCharsets.US_ASCII);
@@ -91,7 +91,7 @@ class S3FaultTest {
         };
     }
 
-    private static Answer ok(String body) {
+    private static Response ok(String body) {
         return exchange -> {
             exchange.getResponseHeaders().add("ETag", "\"e\"");
             byte[] bytes = body.getBytes(StandardCharsets.US_ASCII);
@@ -100,20 +100,20 @@ class S3FaultTest {
         };
     }
 
-    private static Answer content(int promised, int sent) {
+    private static Response content(int promised, int sent) {
         return exchange -> {
             exchange.sendResponseHeaders(206, promised);
             exchange.getResponseBody().write(CONTENT, 0, sent);
         };
     }
 
-    /** The put takes effect, but the connection closes without an answer. */
-    private Answer lostPut() {
+    /** The put takes effect, but the connection closes without a response. */
+    private Response lostPut() {
         return exchange -> nonce.set(exchange.getRequestHeaders().getFirst("x-amz-meta-freshet-nonce"));
     }
 
     /** The object bears {@code seenNonce}, or that of the lost put if it is empty. */
-    private Answer head(String seenNonce) {
+    private Response head(String seenNonce) {
         return exchange -> {
             exchange.getResponseHeaders()
                     .add("x-amz-meta-freshet-nonce", seenNonce.isEmpty() ? nonce.get() : seenNonce);
@@ -139,30 +139,30 @@ class S3FaultTest {
     }
 
     @Test
-    void aStoreThatIgnoresTheRangeIsRefused() {
+    void aStoreThatIgnoresTheRangeIsRejected() {
         script.add(content(10, 10));
         assertFails(store.read("k", 2, ByteBuffer.allocate(3)), ErrorKind.INVALID);
     }
 
     @Test
     void silenceEndsAtTheTimeLimit() throws InterruptedException {
-        CountDownLatch asked = new CountDownLatch(2);
+        CountDownLatch requested = new CountDownLatch(2);
         for (int i = 0; i < 4; i++) {
             script.add(exchange -> {
-                asked.countDown();
+                requested.countDown();
                 closing.await();
             });
         }
-        try (ObjectStore impatient = fixture.over(
+        try (ObjectStore withShortTimeout = fixture.over(
                 fixture.s3(
                         "s3://b?endpoint=http://127.0.0.1:"
                                 + server.getAddress().getPort() + "&pathStyle=true&attemptTimeoutMs=1000",
                         "a",
                         "b"),
                 new RetryPolicy(2, 1, 2))) {
-            assertFails(impatient.read("k", 0, ByteBuffer.allocate(10)), ErrorKind.UNAVAILABLE);
-            // the server may notice a request after its sender has given it up
-            assertThat(asked.await(30, TimeUnit.SECONDS)).isTrue();
+            assertFails(withShortTimeout.read("k", 0, ByteBuffer.allocate(10)), ErrorKind.UNAVAILABLE);
+            // The server may see a request after the client has abandoned it.
+            assertThat(requested.await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(requests).hasSize(2);
         }
     }
@@ -175,20 +175,20 @@ class S3FaultTest {
         });
         String uri = "s3://b?endpoint=http://127.0.0.1:" + server.getAddress().getPort()
                 + "&pathStyle=true&attemptTimeoutMs=500";
-        try (ObjectStore impatient = fixture.over(fixture.s3(uri, "a", "b"), RetryPolicy.NONE)) {
-            get(impatient.put("k", List.of(ByteBuffer.allocate(8 << 20))));
+        try (ObjectStore withShortTimeout = fixture.over(fixture.s3(uri, "a", "b"), RetryPolicy.NONE)) {
+            get(withShortTimeout.put("k", List.of(ByteBuffer.allocate(8 << 20))));
         }
     }
 
     @Test
-    void aLostAnswerOfPutIfAbsentIsSettledByItsNonce() {
+    void aLostResponseOfPutIfAbsentIsSettledByItsNonce() {
         script.addAll(List.of(lostPut(), status(412, "PreconditionFailed"), head("")));
         assertThat(get(store.putIfAbsent("k", text("x")))).isEqualTo(PutOutcome.CREATED);
         assertThat(requests).containsExactly("PUT", "PUT", "HEAD");
     }
 
     @Test
-    void aConflictThatEndsInARefusalIsSomebodyElses() {
+    void aConflictThatEndsInARejectionIsSomebodyElses() {
         script.addAll(List.of(
                 status(409, "ConditionalRequestConflict"), status(412, "PreconditionFailed"), head("another-nonce")));
         assertThat(get(store.putIfAbsent("k", text("x")))).isEqualTo(PutOutcome.ALREADY_EXISTS);
@@ -217,21 +217,21 @@ class S3FaultTest {
     }
 
     @Test
-    void aPartOfAPieceWisePutIsRetriedAndItsFailureAbortsTheUpload() {
+    void aPartOfAChunkedPutIsRetriedAndItsFailureAbortsTheUpload() {
         script.addAll(List.of(
                 ok("<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>"),
                 status(503, "SlowDown"),
                 status(403, "AccessDenied"),
                 ok("")));
         byte[] bytes = ObjectStoreContract.randomBytes(20 << 20, 1);
-        assertFails(store.putPieces("k", ObjectStoreContract.pieces(bytes, 5 << 20)), ErrorKind.DENIED);
+        assertFails(store.putChunks("k", ObjectStoreContract.chunks(bytes, 5 << 20)), ErrorKind.DENIED);
         assertThat(requests).containsExactly("POST", "PUT", "PUT", "DELETE");
     }
 
     @Test
-    void aSmallPieceWisePutIsOneRequestAndRetried() {
+    void aSmallChunkedPutIsOneRequestAndRetried() {
         script.addAll(List.of(status(503, "SlowDown"), ok("")));
-        get(store.putPieces("k", ObjectStoreContract.pieces(new byte[1000], 300)));
+        get(store.putChunks("k", ObjectStoreContract.chunks(new byte[1000], 300)));
         assertThat(requests).containsExactly("PUT", "PUT");
     }
 

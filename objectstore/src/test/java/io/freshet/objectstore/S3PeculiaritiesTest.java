@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore;
 
+import static io.freshet.objectstore.ObjectStoreContract.chunks;
 import static io.freshet.objectstore.ObjectStoreContract.get;
-import static io.freshet.objectstore.ObjectStoreContract.pieces;
 import static io.freshet.objectstore.ObjectStoreContract.randomBytes;
 import static io.freshet.objectstore.ObjectStoreContract.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,7 +53,7 @@ class S3PeculiaritiesTest {
     }
 
     @Test
-    void aStoreThatRefusesChecksumsGetsAnMd5() {
+    void aStoreThatRejectsChecksumsGetsAnMd5() {
         server.be(Quirk.NO_CHECKSUMS);
         get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));
         server.requests().clear();
@@ -63,7 +63,7 @@ class S3PeculiaritiesTest {
     }
 
     @Test
-    void everyObjectIsEncryptedAsTheUriSays() {
+    void everyObjectIsEncryptedAsTheUriSpecifies() {
         server.be(Quirk.ENCRYPTED_ONLY);
         assertThatThrownBy(() -> get(store.put("plain", text("x"))))
                 .isInstanceOfSatisfying(
@@ -72,7 +72,7 @@ class S3PeculiaritiesTest {
                 fixture.s3(server.storeUri("b") + "&encryption=aws:kms&kmsKey=kafka", "a", "b"), RetryPolicy.NONE)) {
             get(StoreProbe.check(encrypted, fixture.scheduler, fixture.randomness));
             get(encrypted.put("whole", List.of(ByteBuffer.wrap(randomBytes(20 << 20, 1)))));
-            get(encrypted.putPieces("pieces", pieces(randomBytes(12 << 20, 2), 5 << 20)));
+            get(encrypted.putChunks("pieces", chunks(randomBytes(12 << 20, 2), 5 << 20)));
         }
     }
 
@@ -81,7 +81,7 @@ class S3PeculiaritiesTest {
         server.be(Quirk.NO_CHECKSUMS);
         byte[] bytes = randomBytes(20 << 20, 1);
         get(store.put("whole", List.of(ByteBuffer.wrap(bytes))));
-        get(store.putPieces("pieces", pieces(bytes, 5 << 20)));
+        get(store.putChunks("pieces", chunks(bytes, 5 << 20)));
         for (String key : List.of("whole", "pieces")) {
             ByteBuffer target = ByteBuffer.allocate(bytes.length);
             get(store.read(key, 0, target));
@@ -96,7 +96,7 @@ class S3PeculiaritiesTest {
             names = {"MD5_FOR_DELETES", "NO_RIGHT_TO_DELETES"})
     @Tag("slow")
     @Tag("storage")
-    void aStoreThatRefusesToDeleteSeveralIsAskedToDeleteOneByOne(Quirk quirk) {
+    void aStoreThatRejectsBulkDeletesIsAskedToDeleteOneByOne(Quirk quirk) {
         server.be(quirk);
         get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));
         List<String> keys = IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
@@ -110,7 +110,7 @@ class S3PeculiaritiesTest {
     }
 
     @Test
-    void aStoreWithoutConditionalPutsIsRefusedForThatReason() {
+    void aStoreWithoutConditionalPutsIsRejectedForThatReason() {
         server.be(Quirk.NO_CHECKSUMS, Quirk.NO_CONDITIONAL_PUTS);
         assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.scheduler, fixture.randomness)))
                 .hasMessageContaining("'write with put-if-absent'")

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Credentials of a role, from an endpoint of this test that answers as STS does, and as a bucket without objects. */
+/** Tests role credentials against a local endpoint that acts as STS and as an empty bucket. */
 class S3RoleTest {
     private final StoreFixture fixture = new StoreFixture();
     private final Map<String, Optional<String>> before = new HashMap<>();
-    private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> requested = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> signed = new LinkedBlockingQueue<>();
 
     @TempDir
@@ -40,7 +40,7 @@ class S3RoleTest {
     void start() throws IOException {
         assumeThat(System.getenv()).doesNotContainKey("AWS_ACCESS_KEY_ID"); // it would come first
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
         List.of("aws.accessKeyId", "aws.secretAccessKey", "aws.sessionToken")
                 .forEach(this::clear); // they would come first
@@ -71,7 +71,7 @@ class S3RoleTest {
         System.clearProperty(name);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         boolean isSts = exchange.getRequestMethod().equals("POST");
         if (!isSts) {
@@ -81,16 +81,16 @@ class S3RoleTest {
             exchange.close();
             return;
         }
-        asked.add(body);
+        requested.add(body);
         String action = body.contains("AssumeRoleWithWebIdentity") ? "AssumeRoleWithWebIdentity" : "AssumeRole";
-        byte[] answer = ("<" + action + "Response xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\"><" + action
+        byte[] response = ("<" + action + "Response xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\"><" + action
                         + "Result><Credentials><AccessKeyId>ASIAROLE</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>"
                         + "<SessionToken>session</SessionToken><Expiration>2100-01-01T00:00:00Z</Expiration></Credentials></"
                         + action + "Result></" + action + "Response>")
                 .getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().add("Content-Type", "text/xml");
-        exchange.sendResponseHeaders(200, answer.length);
-        exchange.getResponseBody().write(answer);
+        exchange.sendResponseHeaders(200, response.length);
+        exchange.getResponseBody().write(response);
         exchange.close();
     }
 
@@ -98,7 +98,7 @@ class S3RoleTest {
         try (ObjectStore store = fixture.open("s3://bucket?region=us-east-1&pathStyle=true&endpoint=" + endpoint())) {
             assertThat(ObjectStoreContract.get(store.stat("a"))).isEmpty();
         }
-        assertThat(asked.poll(30, TimeUnit.SECONDS)).contains("Action=" + action + "&", "role%2Ffreshet");
+        assertThat(requested.poll(30, TimeUnit.SECONDS)).contains("Action=" + action + "&", "role%2Ffreshet");
         assertThat(signed.poll(30, TimeUnit.SECONDS))
                 .contains("Credential=ASIAROLE/")
                 .endsWith(" session");

@@ -71,33 +71,33 @@ class S3StoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void holdsNoMoreOfFormerPiecesThanItSays() {
-        int pieceBytes = 1 << 20;
+    void holdsNoMoreOfFormerChunksThanItReports() {
+        int chunkBytes = 1 << 20;
         List<WeakReference<byte[]>> given = new ArrayList<>();
         List<Long> held = new ArrayList<>();
-        get(store.putPieces(
+        get(store.putChunks(
                 "held/a",
                 () -> CompletableFuture.supplyAsync(() -> {
                     if (given.size() % 4 == 0) {
                         System.gc();
                         held.add(given.stream()
-                                        .filter(piece -> piece.get() != null)
+                                        .filter(chunk -> chunk.get() != null)
                                         .count()
-                                * pieceBytes);
+                                * chunkBytes);
                     }
-                    byte[] piece = new byte[given.size() == 80 ? 0 : pieceBytes];
-                    given.add(new WeakReference<>(piece));
-                    return List.of(ByteBuffer.wrap(piece));
+                    byte[] chunk = new byte[given.size() == 80 ? 0 : chunkBytes];
+                    given.add(new WeakReference<>(chunk));
+                    return List.of(ByteBuffer.wrap(chunk));
                 })));
-        assertThat(get(store.stat("held/a")).orElseThrow().sizeBytes()).isEqualTo(80L * pieceBytes);
-        // Threads that have just written a piece may still hold it on their stacks.
+        assertThat(get(store.stat("held/a")).orElseThrow().sizeBytes()).isEqualTo(80L * chunkBytes);
+        // Threads that have just written a chunk may still reference it from their stacks.
         assertThat(held)
                 .hasSizeGreaterThan(20)
                 .allSatisfy(bytes -> assertThat(bytes)
-                        .isLessThanOrEqualTo(PieceSource.HELD_PARTS * PieceSource.MIN_PART_BYTES + 8L * pieceBytes));
+                        .isLessThanOrEqualTo(ChunkSource.HELD_PARTS * ChunkSource.MIN_PART_BYTES + 8L * chunkBytes));
         assertThat(held)
                 .as("what is on its way")
-                .anySatisfy(bytes -> assertThat(bytes).isGreaterThan(PieceSource.MIN_PART_BYTES));
+                .anySatisfy(bytes -> assertThat(bytes).isGreaterThan(ChunkSource.MIN_PART_BYTES));
     }
 
     @Test

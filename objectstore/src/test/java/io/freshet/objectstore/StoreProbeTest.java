@@ -55,7 +55,7 @@ class StoreProbeTest {
     }
 
     @Test
-    void aStoreThatIgnoresTheConditionIsRefusedAndLeftClean() {
+    void aStoreThatIgnoresTheConditionIsRejectedAndLeftClean() {
         assertFound(
                 new Broken(memory) {
                     @Override
@@ -69,7 +69,7 @@ class StoreProbeTest {
     }
 
     @Test
-    void aStoreThatRefusesButOverwritesIsRefused() {
+    void aStoreThatRejectsButOverwritesIsRejected() {
         assertFound(
                 new Broken(memory) {
                     @Override
@@ -86,7 +86,7 @@ class StoreProbeTest {
     }
 
     @Test
-    void aStoreWithTwoWinnersInARaceIsRefused() {
+    void aStoreWithTwoWinnersInARaceIsRejected() {
         assertFound(
                 new Broken(memory) {
                     @Override
@@ -142,7 +142,7 @@ class StoreProbeTest {
     }
 
     @Test
-    void missingRightsAreNamed() {
+    void missingPermissionsAreNamed() {
         assertFound(
                 new Broken(memory) {
                     @Override

@@ -101,7 +101,7 @@ class StoreUriTest {
                 "memory:x?threads=1 | unknown for memory",
                 "memory:x?maxAttempts=0 | from 1 to 100",
             })
-    void badUrisAreInvalidAndSayWhatIsRight(String uri, String expected) {
+    void badUrisAreInvalidAndReportWhatIsRight(String uri, String expected) {
         assertThatThrownBy(() -> fixture.open(uri))
                 .hasMessageContaining(expected)
                 .isInstanceOfSatisfying(
@@ -110,7 +110,7 @@ class StoreUriTest {
 
     @ParameterizedTest
     @CsvSource({"s3://b?accessKey=hush", "s3://b?secret_key=hush", "s3://b?sessionToken=hush", "s3://key:hush@b"})
-    void secretsInUrisAreRefusedWithoutRepeatingThem(String uri) {
+    void secretsInUrisAreRejectedWithoutRepeatingThem(String uri) {
         assertThatThrownBy(() -> fixture.open(uri))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining("AWS_ACCESS_KEY_ID")

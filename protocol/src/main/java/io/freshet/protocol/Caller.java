@@ -4,7 +4,7 @@ package io.freshet.protocol;
 import java.net.InetAddress;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Who asks for something: what rights and the audit log need to know, by whichever way the question came. */
+/** The sender of a request, as needed for authorization and the audit log, regardless of how the request arrived. */
 public interface Caller {
     KafkaPrincipal principal();
 

@@ -13,7 +13,7 @@ public interface EnabledApis {
         return (api, version) -> api.inScope(ListenerType.BROKER) && api.isVersionEnabled(version, false);
     }
 
-    /** The same, and envelopes, in which brokers ask each other what no API of Kafka tells. */
+    /** The same plus envelopes, which brokers use for queries that no Kafka API covers. */
     static EnabledApis stableWithEnvelopes() {
         EnabledApis stable = stable();
         return (api, version) -> api == ApiKeys.ENVELOPE || stable.isEnabled(api, version);

@@ -10,8 +10,8 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * One request of one connection. Exactly one of {@link #respond}, {@link #respondNothing} and {@link #disconnect} must be
- * called, from any thread; the front end sends answers in request order and releases the request's frame afterwards.
+ * A request on a connection. Exactly one of {@link #respond}, {@link #respondNothing} and {@link #disconnect} must be called, from any
+ * thread. The front end sends responses in request order and then releases the request's frame.
  */
 public interface KafkaRequest extends Caller {
     RequestHeader header();
@@ -27,7 +27,7 @@ public interface KafkaRequest extends Caller {
     /** An id of the connection, unique in this process; as Kafka's connection id. */
     String connectionId();
 
-    /** The request as Kafka's own server classes take it, with what the client has told of its software. */
+    /** The request context for Kafka's server classes, including the software information that the client reported. */
     RequestContext context();
 
     /** Nanoseconds on the monotonic clock when the frame was complete. */
@@ -39,22 +39,22 @@ public interface KafkaRequest extends Caller {
      */
     SharedBytes retainedPart(ByteBuffer part);
 
-    /** Sends the answer. Record data given as {@link SlicedRecords} are released when written or when the connection is gone. */
+    /** Sends the response. {@link SlicedRecords} in it are released when they are written or the connection closes. */
     void respond(AbstractResponse response);
 
     /**
-     * Ends a request that has no answer (acks=0). The connection's next produces go on at once; its other requests wait for
-     * {@code effect}, so that they see the records. If {@code effect} fails, the connection is closed.
+     * Completes a request that has no response (acks=0). Later produce requests on the connection proceed immediately; other requests wait
+     * for {@code effect}, so that they see the records. If {@code effect} fails, the connection is closed.
      */
     void respondNothing(CompletableFuture<?> effect);
 
-    /** The connection begins no other request for so long; those that have begun are answered. Called before the answer. */
+    /** The connection starts no new requests for this long; those in progress still complete. Called before responding. */
     void pause(long ms);
 
     /** Runs {@code action}, which must not block, when the connection has ended; at once if it has. */
     void whenDisconnected(Runnable action);
 
-    /** Closes the connection without an answer. */
+    /** Closes the connection without a response. */
     void disconnect(String reason);
 
     /** The client's availability zone; empty if it is unknown. */

@@ -15,7 +15,7 @@ public interface KafkaServer extends AutoCloseable {
     /** Who is connected now, in no order; a client may have many connections. */
     List<ConnectedClient> clients();
 
-    /** How long requests took in the last one or two minutes, or since somebody asked. */
+    /** Request latencies over the last one or two minutes, or since the previous query. */
     List<RequestTimes> requestTimes();
 
     /** Stops accepting, lets requests in flight finish for a bounded time, then closes all connections and threads. */

@@ -25,15 +25,15 @@ public record KafkaServerConfig(List<Listener> listeners, Limits limits, Sockets
     }
 
     /**
-     * Bounds on what clients may use.
+     * Limits on the resources that clients may use.
      *
      * @param maxFrameBytes largest request, {@code socket.request.max.bytes}
-     * @param requestMemoryBytes frames being read or not answered yet, over all connections; reading pauses above it
-     * @param maxRequestsInFlight unanswered requests of one connection before reading from it pauses
+     * @param requestMemoryBytes memory for frames that are being read or await a response, across all connections; reading pauses above it
+     * @param maxRequestsInFlight the number of in-flight requests at which reading from a connection pauses
      * @param maxConnections connections in all, {@code max.connections}
      * @param maxConnectionsPerIp connections of one client address, {@code max.connections.per.ip}
-     * @param idleMs silence after which a connection is closed, {@code connections.max.idle.ms}
-     * @param handshakeTimeoutMs how long a client may take for TLS, and then to log in
+     * @param idleMs idle time after which a connection is closed, {@code connections.max.idle.ms}
+     * @param handshakeTimeoutMs the timeout for the TLS handshake, and then for authentication
      * @param closeTimeoutMs how long {@link KafkaServer#close()} waits for requests in flight
      */
     public record Limits(

@@ -47,7 +47,7 @@ public interface ListenerSecurity {
     KafkaPrincipal identify(Peer peer);
 
     /** How clients log in; null on a listener without SASL. */
-    default @Nullable SaslMechanisms logins() {
+    default @Nullable SaslMechanisms saslMechanisms() {
         return null;
     }
 

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLException;
 public final class NativeTls {
     public static final String PROTOCOL = "TLSv1.3";
 
-    /** BoringSSL takes each of these, whatever it is told. */
+    /** BoringSSL accepts all of these regardless of its configuration. */
     public static final Set<String> CIPHER_SUITES =
             Set.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 

@@ -12,17 +12,17 @@ public record RequestTimes(String api, Phase phase, double[] quantiles) {
 
     /** The parts of a request's way, in their order; the first is all of them. */
     public enum Phase {
-        /** From the complete frame to the written answer. */
+        /** From receiving the complete frame to writing the response. */
         TOTAL,
         /** Held back behind earlier requests of its connection, or by a quota. */
         HELD,
         /** On the thread that took it. */
         HANDLING,
-        /** Until the answer was there: for the write-ahead log, for records, or for other nodes. */
+        /** Waiting for the write-ahead log, records or other nodes until the response is ready. */
         WAITING,
-        /** Until earlier requests of the connection were answered. */
+        /** Waiting for the responses to earlier requests on the connection. */
         IN_ORDER,
-        /** Until the socket had taken the answer. */
+        /** Until the socket has accepted the response. */
         SENDING
     }
 

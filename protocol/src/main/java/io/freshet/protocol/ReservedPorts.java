@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ports that a server has to know, and has to be sure of, long before it can serve. Nothing listens on them, so clients are
- * refused at once and try again later, as with a broker that is down. A connection that were taken and not answered would make
- * clients that find a broker's version by trying believe in a very old one. Used by one thread.
+ * Reserves ports that a server must know long before it can serve. Nothing listens on them, so connections are refused immediately and
+ * clients retry, as with a broker that is down. If connections were accepted but got no response, clients that probe the broker version
+ * would assume a very old one. Used by one thread.
  */
 public final class ReservedPorts implements AutoCloseable {
     private final List<Listener> listeners = new ArrayList<>();
@@ -73,7 +73,7 @@ public final class ReservedPorts implements AutoCloseable {
         sockets.clear();
     }
 
-    /** What an operator is told when an address cannot be had. */
+    /** The error reported to the operator when an address cannot be bound. */
     public static FreshetException cannotBind(Listener listener, Throwable cause) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,

@@ -13,20 +13,20 @@ public interface SaslMechanisms {
     /** Largest request of a client that is not logged in, {@code sasl.server.max.receive.size}. */
     int maxRequestBytes();
 
-    /** How long the answer to a failed login is held back, {@code connection.failed.authentication.delay.ms}. */
+    /** The delay before responding to a failed authentication, {@code connection.failed.authentication.delay.ms}. */
     long failureDelayMs();
 
-    /** Begins a login by {@code mechanism}, one of {@link #names()}. May block. */
+    /** Starts authentication with {@code mechanism}, one of {@link #names()}. May block. */
     Exchange begin(String mechanism, Peer peer);
 
-    /** One login under way. Called by one thread at a time. */
+    /** An authentication in progress. Called by one thread at a time. */
     interface Exchange extends AutoCloseable {
         /**
-         * Answers a client's token. May block.
+         * Evaluates a client's token. May block.
          *
-         * @throws org.apache.kafka.common.errors.SaslAuthenticationException if the login has failed; its message is for the client
+         * @throws org.apache.kafka.common.errors.SaslAuthenticationException if authentication fails; its message is for the client
          */
-        Step answer(byte[] token);
+        Step evaluate(byte[] token);
 
         @Override
         void close();

@@ -99,7 +99,7 @@ class BadConnectionsTest extends ServerOnSockets {
     }
 
     @Test
-    void connectionsAboveTheLimitPerAddressAreRefused() throws Exception {
+    void connectionsAboveTheLimitPerAddressAreRejected() throws Exception {
         KafkaServerConfig config = config();
         start(config.withLimits(config.limits().withMaxConnections(100, 2)), request -> request.respond(noGroups()));
         try (RawClient first = new RawClient(port);
@@ -114,7 +114,7 @@ class BadConnectionsTest extends ServerOnSockets {
     }
 
     @Test
-    void connectionsThatComeTooFastWaitAndThenAreRefused() throws Exception {
+    void connectionsThatComeTooFastWaitAndThenAreRejected() throws Exception {
         start(config(), request -> request.respond(noGroups()));
         ConnectionLimits.Rates four =
                 new ConnectionLimits.Rates(ConnectionLimits.Rates.UNLIMITED, "", Map.of(), 4, Map.of());

@@ -77,7 +77,7 @@ class BadHandshakesTest extends ServerOnSockets {
     }
 
     @Test
-    void aRequestWithoutTlsIsRefusedAtOnce() throws Exception {
+    void aRequestWithoutTlsIsRejectedAtOnce() throws Exception {
         try (RawClient client = connect(NEVER_MS)) {
             client.send(RawClient.frame(listGroups(), 1));
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Order, framing and answers of the front end, and its end. */
+/** Tests the front end's ordering, framing, responses and shutdown. */
 class KafkaServerTest extends ServerOnSockets {
     private static ByteBuffer recordBytes(AbstractRequest body) {
         var topic = ((ProduceRequest) body).data().topicData().iterator().next();
@@ -40,7 +40,7 @@ class KafkaServerTest extends ServerOnSockets {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void tenThousandPipelinedRequestsAreAnsweredInOrder(boolean epoll) throws Exception {
+    void tenThousandPipelinedRequestsAreServedInOrder(boolean epoll) throws Exception {
         KafkaServerConfig config = config();
         start(config.withSockets(config.sockets().withPreferNative(epoll)), request -> {
             if (request.header().correlationId() % 3 == 0) {
@@ -68,7 +68,7 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void answersGivenInAnyOrderLeaveInRequestOrderAndReadingStopsAtTheLimit() throws Exception {
+    void responsesGivenInAnyOrderLeaveInRequestOrderAndReadingStopsAtTheLimit() throws Exception {
         List<KafkaRequest> waiting = new CopyOnWriteArrayList<>();
         start(waiting::add);
         try (RawClient client = new RawClient(port)) {
@@ -138,7 +138,7 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void anApiVersionsRequestFromTheFutureIsAnsweredWithVersionZero() throws Exception {
+    void anApiVersionsRequestFromTheFutureIsRejectedWithVersionZero() throws Exception {
         start(request -> request.disconnect("must not get here"));
         try (RawClient client = new RawClient(port)) {
             client.send(frameOf(ByteBuffer.allocate(12)
@@ -146,10 +146,10 @@ class KafkaServerTest extends ServerOnSockets {
                     .putShort((short) 99)
                     .putInt(42)
                     .putShort((short) -1)));
-            ByteBuffer answer = client.readFrame();
-            assertThat(answer.getInt()).isEqualTo(42);
+            ByteBuffer response = client.readFrame();
+            assertThat(response.getInt()).isEqualTo(42);
             ApiVersionsResponseData data = new ApiVersionsResponseData(
-                    new org.apache.kafka.common.protocol.ByteBufferAccessor(answer), (short) 0);
+                    new org.apache.kafka.common.protocol.ByteBufferAccessor(response), (short) 0);
             assertThat(data.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
             assertThat(new ApiVersionsResponse(data).apiVersion(ApiKeys.API_VERSIONS.id))
                     .isNotNull();
@@ -157,7 +157,7 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void aRequestWithoutAnAnswerFreesItsPlace() throws Exception {
+    void aRequestWithoutAResponseFreesItsPlace() throws Exception {
         start(request -> {
             if (request.body() instanceof ProduceRequest) {
                 pool.execute(() -> request.respondNothing(CompletableFuture.completedFuture(null)));
@@ -175,7 +175,7 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void onlyProducesBeginBeforeTheRequestBeforeThemIsAnswered() throws Exception {
+    void onlyProducesBeginBeforeTheRequestBeforeThemIsServed() throws Exception {
         List<KafkaRequest> begun = new CopyOnWriteArrayList<>();
         start(begun::add);
         ProduceRequest produce = produce(new byte[1], (short) -1);
@@ -238,14 +238,14 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void aHandlerThatThrowsGivesAnErrorAnswer() throws Exception {
+    void aHandlerThatThrowsGivesAnErrorResponse() throws Exception {
         start(request -> {
             throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
         });
         try (RawClient client = new RawClient(port)) {
             client.send(RawClient.frame(listGroups(), 0));
-            ByteBuffer answer = client.readFrame();
-            AbstractResponse parsed = AbstractResponse.parseResponse(answer, listGroupsHeader(0));
+            ByteBuffer response = client.readFrame();
+            AbstractResponse parsed = AbstractResponse.parseResponse(response, listGroupsHeader(0));
             assertThat(parsed.errorCounts()).containsKey(Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
@@ -280,7 +280,7 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void aSecondAnswerIsRefused() throws Exception {
+    void aSecondResponseIsRejected() throws Exception {
         List<Throwable> errors = new CopyOnWriteArrayList<>();
         start(request -> {
             request.respond(noGroups());

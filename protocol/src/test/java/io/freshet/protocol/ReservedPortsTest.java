@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ReservedPortsTest extends ServerOnSockets {
     @Test
-    void clientsAreRefusedUntilTheServerListensOnTheSamePort() throws Exception {
+    void clientsAreRejectedUntilTheServerListensOnTheSamePort() throws Exception {
         try (ReservedPorts reserved = ReservedPorts.of(config().listeners())) {
             int known = Objects.requireNonNull(reserved.byListener().get("PLAINTEXT"));
             assertThat(known).isPositive();

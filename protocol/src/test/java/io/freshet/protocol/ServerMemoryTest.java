@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.Test;
 
-/** What requests and answers may take of memory, and that it comes back. */
+/** Tests that the memory of requests and responses is bounded and released. */
 class ServerMemoryTest extends ServerOnSockets {
     @Test
     void memoryForRequestsIsBoundedAndReadingResumes() throws Exception {
@@ -40,7 +40,7 @@ class ServerMemoryTest extends ServerOnSockets {
             }
             await().until(() ->
                     meters.get("freshet.network.request.memory.waiting").gauge().value() >= 1 && waiting.size() == 2);
-            for (int answered = 0; answered < 6; answered++) {
+            for (int responded = 0; responded < 6; responded++) {
                 assertThat(memoryInUse()).isLessThanOrEqualTo(2_500_000);
                 KafkaRequest next = waiting.poll(10, TimeUnit.SECONDS);
                 assertThat(next).isNotNull();
@@ -123,7 +123,7 @@ class ServerMemoryTest extends ServerOnSockets {
     }
 
     @Test
-    void theNextRequestWaitsUntilAFetchIsAnsweredAndSent() throws Exception {
+    void theNextRequestWaitsUntilTheFetchResponseIsSent() throws Exception {
         LinkedBlockingQueue<KafkaRequest> waiting = new LinkedBlockingQueue<>();
         CountedBytes records = new CountedBytes(32 << 20);
         start(waiting::add);
@@ -154,9 +154,9 @@ class ServerMemoryTest extends ServerOnSockets {
         start(request -> request.respond(fetchResponse(records)));
         try (RawClient client = new RawClient(port)) {
             client.send(RawClient.frame(fetch(), 9));
-            ByteBuffer answer = client.readFrame();
+            ByteBuffer response = client.readFrame();
             byte[] expected = bytesOf(records.view());
-            byte[] all = bytesOf(answer);
+            byte[] all = bytesOf(response);
             assertThat(new String(all, StandardCharsets.ISO_8859_1))
                     .contains(new String(expected, StandardCharsets.ISO_8859_1));
         }

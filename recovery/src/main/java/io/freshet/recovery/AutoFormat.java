@@ -141,8 +141,8 @@ public final class AutoFormat {
     private Optional<String> attemptAsBroker(OpenStore store) {
         Optional<String> clusterId = OwnerObject.read(store.writable())
                 .clusterId()
-                .or(() -> VoterMeeting.decision(new ObjectMirrorStore(store.writable()), EmptyController.CREATION)
-                        .map(VoterMeeting.Decision::clusterId));
+                .or(() -> VoterDiscovery.decision(new ObjectMirrorStore(store.writable()), EmptyController.CREATION)
+                        .map(VoterDiscovery.Decision::clusterId));
         clusterId.ifPresent(this::formatBroker);
         return clusterId.isPresent()
                 ? Optional.empty()

@@ -15,7 +15,7 @@ import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.mirror.MirrorEnd;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.recovery.AutoFormat.RestoreMode;
-import io.freshet.recovery.VoterMeeting.Decision;
+import io.freshet.recovery.VoterDiscovery.Decision;
 import io.freshet.server.UnformattedNode.Quorum;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
@@ -51,8 +51,8 @@ final class EmptyController {
     private final Supplier<Optional<Quorum>> otherControllers;
     private final Randomness randomness = Randomness.secure();
     private final Voter self;
-    private final VoterMeeting creation;
-    private final VoterMeeting restore;
+    private final VoterDiscovery creation;
+    private final VoterDiscovery restore;
 
     /** @param otherControllers returns the quorum of the other controllers if one of them responds */
     EmptyController(
@@ -75,11 +75,11 @@ final class EmptyController {
                         new VoterAddress(config.nodeId(), config.advertisedControllerHost(), quorum.advertisedPort()));
         this.self = new Voter(
                 config.nodeId(), new EmptyDirectory(directory).reserveId(randomness), address.host(), address.port());
-        this.creation = new VoterMeeting(objects, CREATION, self, clock, randomness);
-        this.restore = new VoterMeeting(objects, RESTORE, self, clock, randomness);
+        this.creation = new VoterDiscovery(objects, CREATION, self, clock, randomness);
+        this.restore = new VoterDiscovery(objects, RESTORE, self, clock, randomness);
     }
 
-    /** Makes one attempt. Returns what the node waits for, or empty if it can start. */
+    /** Runs one attempt. Returns what the node waits for, or empty if it can start. */
     Optional<String> attempt() {
         Optional<String> waitingFor = decide();
         if (waitingFor.isEmpty()) {
@@ -94,7 +94,7 @@ final class EmptyController {
         boolean hasRecords = Stream.of(ObjectKeys.DATA_PREFIX, ObjectKeys.WAL_PREFIX)
                 .anyMatch(prefix -> !store.firstPage(prefix).isEmpty());
         OwnerObject owner = OwnerObject.read(store.writable());
-        Optional<Decision> created = VoterMeeting.decision(objects, CREATION);
+        Optional<Decision> created = VoterDiscovery.decision(objects, CREATION);
         Optional<String> clusterId = owner.clusterId().or(() -> created.map(Decision::clusterId));
         clusterId.ifPresent(id -> options.requireCluster(id, "The object store " + store.describe()));
         if (created.isPresent() && created.get().includes(self) && clusterId.equals(created.map(Decision::clusterId))) {
@@ -144,7 +144,7 @@ final class EmptyController {
 
     private static String remedy(OwnerObject owner) {
         if (owner.clusterId().isEmpty()) {
-            return "stop all nodes and delete their directories and the objects under " + VoterMeeting.PREFIX
+            return "stop all nodes and delete their directories and the objects under " + VoterDiscovery.PREFIX
                     + "; no broker has used this store yet";
         }
         return owner.mirrored().equals(owner.clusterId())
@@ -196,7 +196,7 @@ final class EmptyController {
         String clusterId = options.clusterId()
                 .orElseGet(() -> EmptyDirectory.randomId(randomness).toString());
         creation.decideOnce(new Decision(clusterId, present.subList(0, voterCount()), 0));
-        return VoterMeeting.decision(objects, CREATION).isPresent()
+        return VoterDiscovery.decision(objects, CREATION).isPresent()
                 ? decide()
                 : Optional.of("Waiting for the initial voters to appear in " + store.describe());
     }
@@ -205,14 +205,13 @@ final class EmptyController {
         // The end is read before the decision, so a decision never records an end that its own restore has moved.
         MirrorEnd end = MirrorEnd.read(objects, clusterId);
         Optional<Decision> decided =
-                VoterMeeting.decision(objects, RESTORE).filter(decision -> decision.includes(self));
+                VoterDiscovery.decision(objects, RESTORE).filter(decision -> decision.includes(self));
         if (decided.isPresent() && !isAlone()) {
             restore(decided.get());
             return Optional.empty();
         }
         if (voterCount() == 1 && end.voters().isEmpty() && !isAlone()) {
-            // The mirror does not name a single voter, so only the configuration shows whether this node was that
-            // voter.
+            // The mirror does not record a single voter, so only the configuration shows whether it was this node.
             return Optional.of("Waiting for the only voter of cluster " + clusterId + " at " + quorum.bootstrapServers()
                     + ", which is not the address of this node. If its volume is lost, restore that node, or run"
                     + " bin/freshet storage restore");

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The slots of an express WAL, or of an S3 WAL in a store of its own, when no quorum says where it starts and ends. The result is
+ * The slots of an express WAL, or of an S3 WAL in a store of its own, whose start and end were lost with the quorum. The result is
  * always sealed, so that the rebuilt cluster needs no fence and no second store. Used by one thread.
  */
 final class FoundPlacedWal {

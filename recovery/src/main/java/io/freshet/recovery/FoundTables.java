@@ -22,11 +22,11 @@ import java.util.zip.GZIPInputStream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The tables of a lost cluster, from their own files: each has its newest metadata in its folder, and they say what it is called and which
- * topic it holds. A table that was dropped without its files comes back. Used by one thread.
+ * Finds the tables of a lost cluster. The newest metadata file in a table's directory contains its name and its topic. A table that was
+ * dropped without deleting its files is recovered too. Used by one thread.
  */
 final class FoundTables {
-    private static final String FOLDER = "tables/";
+    private static final String DIRECTORY = "tables/";
     private static final Pattern METADATA = Pattern.compile("(.+)/metadata/(\\d+)-[^/]+\\.metadata\\.json");
     private static final Pattern UNIQUE_END = Pattern.compile("-[0-9a-f]{8}$");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,7 +41,7 @@ final class FoundTables {
     static FoundTables read(OpenStore store, String address) {
         Map<String, Newest> newest = new TreeMap<>();
         store.forEachPage(
-                FOLDER,
+                DIRECTORY,
                 page -> page.forEach(file -> {
                     Matcher name = METADATA.matcher(file.key());
                     if (name.matches()) {
@@ -50,8 +50,8 @@ final class FoundTables {
                     }
                 }));
         FoundTables found = new FoundTables();
-        newest.forEach((folder, one) -> {
-            FoundTable table = parse(folder, address, one.file().key(), content(store, one.file()));
+        newest.forEach((directory, one) -> {
+            FoundTable table = parse(directory, address, one.file().key(), content(store, one.file()));
             found.tables.merge(
                     table.name(), table, (some, other) -> some.updatedAtMs() > other.updatedAtMs() ? some : other);
         });
@@ -81,7 +81,7 @@ final class FoundTables {
         }
     }
 
-    private static FoundTable parse(String folder, String address, String key, JsonNode metadata) {
+    private static FoundTable parse(String directory, String address, String key, JsonNode metadata) {
         JsonNode newest = null;
         for (JsonNode snapshot : metadata.path("snapshots")) {
             boolean isOfTopic = snapshot.path("summary").has("freshet.topic-id");
@@ -98,7 +98,7 @@ final class FoundTables {
         JsonNode summary = newest == null || properties.has("freshet.topic-id") ? properties : newest.path("summary");
         return new FoundTable(
                 parts(
-                        folder,
+                        directory,
                         metadata.path("properties")
                                 .path(EntryNames.TABLE_PROPERTY)
                                 .asText()),
@@ -108,17 +108,18 @@ final class FoundTables {
                 summary.path("freshet.topic-id").asText());
     }
 
-    /** A table that no newer version has written is called as its folder, which has the signs that names may have. */
-    private static List<String> parts(String folder, String property) {
+    /** Without the property, which older versions did not write, the table's name is derived from its directory. */
+    private static List<String> parts(String directory, String property) {
         if (property.isEmpty()) {
-            String path = UNIQUE_END.matcher(folder.substring(FOLDER.length())).replaceFirst("");
+            String path =
+                    UNIQUE_END.matcher(directory.substring(DIRECTORY.length())).replaceFirst("");
             return Arrays.asList(path.split("/", -1));
         }
         try {
             return Arrays.asList(JSON.readValue(property, String[].class));
         } catch (IOException e) {
             throw new FreshetException(
-                    ErrorKind.CORRUPT, "The table in " + folder + " has an unreadable name: " + property, e);
+                    ErrorKind.CORRUPT, "The table in " + directory + " has an unreadable name: " + property, e);
         }
     }
 

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The slots of one S3 WAL that a bucket holds, when no quorum says where it begins and ends. It ends at its first fence. Slots
- * that are gone lie between those that a trim deleted out of order, or are lost: what comes before them is skipped if objects hold
- * all its records, and is else the last that counts. Used by one thread.
+ * The slots of one S3 WAL whose start and end are unknown because the quorum is lost. It ends at its first fence. A missing slot was
+ * either trimmed out of order or lost. The slots before it are skipped if objects hold all their records; otherwise the WAL ends
+ * there. Used by one thread.
  */
 final class FoundWal {
     private final int brokerId;
@@ -22,25 +22,25 @@ final class FoundWal {
     private final boolean isOwnerGone;
     private final TreeMap<Long, Slot> slots = new TreeMap<>();
 
-    /** @param isOwnerGone whether its owner will not start again, so that nobody else would seal it */
+    /** @param isOwnerGone whether its owner will not start again, so that the rebuild must seal it */
     FoundWal(int brokerId, long brokerEpoch, boolean isOwnerGone) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.isOwnerGone = isOwnerGone;
     }
 
-    /** A slot in the bucket; nothing counts of one that is not sound. */
-    record Slot(boolean isSound, boolean isFence, List<StreamSegment> segments) {}
+    /** A slot in the bucket. Its content is ignored unless it is intact. */
+    record Slot(boolean isIntact, boolean isFence, List<StreamSegment> segments) {}
 
     /**
-     * What recovery shall read.
+     * The part of the WAL that is recovered.
      *
-     * @param wal with an end only if its owner is gone, or where recovery would lay no fence: at a damaged slot, or a missing one with
-     *     others behind it
+     * @param wal sealed only if its owner is gone, or if recovery would write no fence: at a damaged slot, or at a missing slot
+     *     that other slots follow
      * @param streamEnds ends of the streams in the slots that count; for the seal
      * @param segments what the slots that count hold
-     * @param lost what lies behind missing or damaged slots and in no object
-     * @param firstMissing where the slots that count end, if anything behind them is lost; else −1
+     * @param lost the segments after a missing or damaged slot that no object holds
+     * @param firstMissing where the slots that count end, if anything after them is lost; else −1
      */
     record Usable(
             WalState wal,
@@ -57,7 +57,7 @@ final class FoundWal {
         slots.put(number, slot);
     }
 
-    /** {@code committedEnds} tells for each stream where what objects hold ends. */
+    /** @param committedEnds for each stream with objects, the end of their records */
     Usable usable(Map<Long, Long> committedEnds) {
         List<Run> runs = runs();
         int first = 0;
@@ -70,7 +70,7 @@ final class FoundWal {
                 .filter(run -> !isCommitted(run, committedEnds))
                 .forEach(run -> lost.addAll(run.segments));
         Slot next = slots.get(kept.end);
-        boolean isCutOff = next == null ? slots.higherKey(kept.end) != null : !next.isSound;
+        boolean isCutOff = next == null ? slots.higherKey(kept.end) != null : !next.isIntact;
         Map<Long, Long> ends = new HashMap<>();
         kept.segments.forEach(segment -> ends.merge(segment.streamId(), segment.endOffset(), Math::max));
         return new Usable(
@@ -88,7 +88,7 @@ final class FoundWal {
     private List<Run> runs() {
         List<Run> runs = new ArrayList<>();
         for (Map.Entry<Long, Slot> entry : slots.entrySet()) {
-            if (entry.getValue().isSound && (entry.getValue().isFence || !hasData(entry.getKey() - 1))) {
+            if (entry.getValue().isIntact && (entry.getValue().isFence || !hasData(entry.getKey() - 1))) {
                 runs.add(runFrom(entry.getKey()));
                 if (entry.getValue().isFence) {
                     break; // no later slot was acknowledged
@@ -110,7 +110,7 @@ final class FoundWal {
 
     private boolean hasData(long number) {
         Slot slot = slots.get(number);
-        return slot != null && slot.isSound && !slot.isFence;
+        return slot != null && slot.isIntact && !slot.isFence;
     }
 
     private static boolean isCommitted(Run run, Map<Long, Long> committedEnds) {

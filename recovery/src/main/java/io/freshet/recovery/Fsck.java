@@ -5,7 +5,7 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import io.freshet.storage.inspect.ManifestCheck;
@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Verifies a running node's storage in five passes: the objects that manifests name, the manifests against those objects, the slots
- * of S3 WALs, the schema registry's log, and the bucket against the quorum. The node goes on meanwhile, so whatever looks wrong is asked about a second time before it counts.
- * Memory is bounded: pages, and digests of objects up to a budget. Used by one thread, which has reads done by others.
+ * Verifies a running node's storage in five passes: the objects that manifests refer to, the manifests against those objects, the slots
+ * of S3 WALs, the schema registry's log, and the bucket against the quorum. The node keeps running, so a suspected problem is checked
+ * again before it is reported. Memory is bounded by pagination and a budget for object digests. Used by one thread; reads run in parallel.
  */
 public final class Fsck {
     private static final long DIGEST_BYTES = 64L << 20;
@@ -28,7 +28,7 @@ public final class Fsck {
 
     private final RecoveryListener listener;
     private final NodeStorage node;
-    private final StoragePages.Overview overview;
+    private final StorageResponses.Overview overview;
     private final OpenStore store;
     private final ParallelReads reads;
     private final boolean deep;
@@ -46,7 +46,7 @@ public final class Fsck {
     private Fsck(
             RecoveryListener listener,
             NodeStorage node,
-            StoragePages.Overview overview,
+            StorageResponses.Overview overview,
             OpenStore store,
             ParallelReads reads,
             boolean deep,
@@ -92,7 +92,7 @@ public final class Fsck {
      */
     public static Report run(
             NodeStorage node,
-            StoragePages.Overview overview,
+            StorageResponses.Overview overview,
             OpenStore store,
             int threads,
             boolean deep,
@@ -111,7 +111,7 @@ public final class Fsck {
         listener.progress("fsck: " + objects + " objects verified; checking the manifests");
         node.forEachStream(this::checkStream);
         listener.progress("fsck: " + streams + " manifests verified; checking the S3 WALs and the bucket");
-        List<StoragePages.Wal> knownWals = node.wals();
+        List<StorageResponses.Wal> knownWals = node.wals();
         long slots = knownWals.stream().mapToLong(wals::check).sum();
         RegistryFsck.run(store, reads, overview.registryRevision(), findings, listener);
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::checkListed);
@@ -153,24 +153,24 @@ public final class Fsck {
                 });
     }
 
-    /** An object that was replaced and deleted since its page was read is none of ours. */
+    /** An object that was replaced and deleted after it was listed is not a finding. */
     private void addIfStillLive(Finding finding) {
         if (node.known(List.of(finding.objectId())).get(0).equals("live")) {
             findings.add(finding);
         }
     }
 
-    private void checkStream(StoragePages.Stream stream) {
+    private void checkStream(StorageResponses.Stream stream) {
         streams++;
         List<Finding> found = manifest(stream);
         if (!found.isEmpty()) {
-            List<StoragePages.Stream> now = node.stream(stream.streamId());
+            List<StorageResponses.Stream> now = node.stream(stream.streamId());
             found = now.isEmpty() ? List.of() : manifest(now.get(0));
         }
         found.forEach(findings::add);
     }
 
-    private List<Finding> manifest(StoragePages.Stream stream) {
+    private List<Finding> manifest(StorageResponses.Stream stream) {
         ManifestCheck check = new ManifestCheck(stream.streamId(), stream.startOffset(), stream.endOffset());
         List<Finding> contradictions = new ArrayList<>();
         long[] count = new long[1];
@@ -194,7 +194,7 @@ public final class Fsck {
                     ObjectVerdict.of(store, ObjectKeys.dataKey(row.objectId()), ObjectVerdict.ANY_SIZE, false);
             ObjectLayout layout = verdict.layout();
             if (layout == null || layout.footer() == null || !verdict.findings().isEmpty()) {
-                return Optional.empty(); // the object's own finding says it all
+                return Optional.empty(); // the object already has a finding
             }
             digest = keep(layout);
         }

@@ -3,7 +3,7 @@ package io.freshet.recovery;
 
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -13,16 +13,16 @@ public interface NodeStorage {
     void forEachSegment(long streamId, long offset, Consumer<StreamSegment> visitor);
 
     /** Visits all streams in the order of their IDs. */
-    void forEachStream(Consumer<StoragePages.Stream> visitor);
+    void forEachStream(Consumer<StorageResponses.Stream> visitor);
 
     /** The current state of a stream; an empty list if the stream no longer exists. */
-    List<StoragePages.Stream> stream(long streamId);
+    List<StorageResponses.Stream> stream(long streamId);
 
     /** Visits all live objects, one page at a time. */
     void forEachObjectPage(Consumer<List<LiveObject>> visitor);
 
     /** All S3 WALs that are not retired. */
-    List<StoragePages.Wal> wals();
+    List<StorageResponses.Wal> wals();
 
     /** The state of each object: {@code live}, {@code retired} or {@code unknown}. */
     List<String> known(List<Long> ids);

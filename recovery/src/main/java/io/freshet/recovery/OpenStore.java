@@ -122,7 +122,7 @@ public final class OpenStore implements AutoCloseable {
         forEachPage(prefix, "", visitor);
     }
 
-    /** The same for keys behind {@code startAfter}. */
+    /** The same for keys after {@code startAfter}. */
     void forEachPage(String prefix, String startAfter, Consumer<List<ObjectStat>> visitor) {
         NavigableMap<String, ObjectStat> unsorted = new TreeMap<>();
         ScanPosition position = ScanPosition.after(startAfter);

@@ -70,7 +70,7 @@ final class PlacedWals implements AutoCloseable {
     }
 
     /**
-     * Makes {@link #forEachStray} search this store too if its mark has that cluster ID, although no placement may list it. The owner
+     * Adds a store to the search of {@link #forEachStray} if its mark has that cluster ID, although no placement may list it. The owner
      * object is ignored, because a claim can have given the object store a new ID, and stray slots are only reported.
      */
     void search(String uri, String clusterId) {
@@ -139,7 +139,7 @@ final class PlacedWals implements AutoCloseable {
     }
 
     /**
-     * A copy of a cluster's object store names the WAL stores of the original, which may be running.
+     * A copy of a cluster's object store refers to the WAL stores of the original, which may be running.
      *
      * @param usesOtherUris whether replacing the URIs of the stores keeps the operation away from the original ones
      * @throws FreshetException INVALID if the object store is such a copy, and the operator has not confirmed the takeover

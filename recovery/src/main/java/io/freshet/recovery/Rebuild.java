@@ -2,7 +2,7 @@
 package io.freshet.recovery;
 
 import io.freshet.broker.group.StoredGroups;
-import io.freshet.broker.ownership.RememberedOwner;
+import io.freshet.broker.ownership.StoreOwnerFile;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -11,7 +11,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataRebuild;
-import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.metadata.mirror.MirrorReader;
 import io.freshet.metadata.mirror.MirroredTopics;
 import io.freshet.metadata.mirror.MirroredTopics.MirroredTopic;
 import io.freshet.objectstore.ObjectStores;
@@ -51,7 +51,7 @@ public final class Rebuild {
     private final ParallelReads reads;
     private final Options options;
     private final Findings findings;
-    /** Whose the store is: the new cluster is made to be its heir, and takes the store over at its first start. */
+    /** The store's owner. The new cluster is created as its successor, and takes over the store at its first start. */
     private final Optional<String> owner;
 
     private boolean hasMirror;
@@ -163,7 +163,7 @@ public final class Rebuild {
         logs.forEach(log -> noteLateStart(log, bucket.segments().getOrDefault(log.streamId(), List.of())));
         Map<Long, List<StreamSegment>> byObject = new TreeMap<>();
         for (RebuiltLog log : logs) {
-            new PieceRows(store, bucket, log)
+            new ChunkRows(store, bucket, log)
                     .rows()
                     .forEach(row -> byObject.computeIfAbsent(row.objectId(), id -> new ArrayList<>())
                             .add(row));
@@ -227,7 +227,7 @@ public final class Rebuild {
         return owner.filter(id -> !id.equals(clusterId));
     }
 
-    /** A trim after the last upload and the loss of the oldest objects look the same: no finding, but it is said. */
+    /** A trim after the last upload and the loss of the oldest objects look the same, so this is reported, but not as a finding. */
     private void noteLateStart(RebuiltLog log, List<FoundSegment> found) {
         long historyStart = found.stream()
                 .filter(segment -> !segment.epochStarts().isEmpty())
@@ -255,7 +255,7 @@ public final class Rebuild {
     /** Topics of the metadata's mirror in the bucket; none if it has no mirror, or the mirror cannot be read. */
     private List<MirroredTopic> mirroredTopics() {
         ReadOnlyMirror mirror = new ReadOnlyMirror(store);
-        Optional<String> cluster = MirrorReading.clusterId(mirror);
+        Optional<String> cluster = MirrorReader.clusterId(mirror);
         if (cluster.isEmpty()) {
             return List.of();
         }
@@ -286,7 +286,7 @@ public final class Rebuild {
                     name.partition(),
                     log.startOffset(),
                     log.endOffset(),
-                    log.pieces().size(),
+                    log.chunks().size(),
                     epoch));
         }
         wals.streamsWithoutObjects(logs).forEach((streamId, startOffset) -> {
@@ -336,6 +336,6 @@ public final class Rebuild {
                         nextObjectId,
                         bucket.maxProducerId() + ID_MARGIN,
                         Math.max(wals.maxBrokerEpoch(), 0) + ID_MARGIN));
-        owner.ifPresent(id -> RememberedOwner.save(options.node().directory(), id));
+        owner.ifPresent(id -> StoreOwnerFile.save(options.node().directory(), id));
     }
 }

@@ -84,7 +84,7 @@ record RebuiltTopics(
         });
     }
 
-    /** Tables and committed offsets refer to the original ID. A map that renames topics can make two of them claim one ID. */
+    /** Tables and committed offsets refer to the original ID. If a map renames topics, two of them can claim one ID. */
     private Uuid topicId(String topic, Set<Uuid> usedIds) {
         Optional<Uuid> original =
                 names.topicId(topic).or(() -> tables.topicId(topic)).or(() -> groups.topicId(topic));

@@ -90,7 +90,7 @@ public final class StoreClaim {
         StoreOwner wanted = new StoreOwner(request.newOwner(), lossAcceptedTo(), mark());
         boolean hasOldMirror =
                 present.mirrored().filter(id -> !id.equals(request.newOwner())).isPresent();
-        if (present.said().equals(Optional.of(wanted)) && !hasOldMirror) {
+        if (present.stored().equals(Optional.of(wanted)) && !hasOldMirror) {
             return Outcome.UNCHANGED;
         }
         OwnerObject.handOver(store.writable(), wanted, hasOldMirror);
@@ -103,7 +103,7 @@ public final class StoreClaim {
 
     /** A new confirmation gets a later timestamp than the previous one. The store keeps its ID. */
     private StoreMark mark() {
-        Optional<StoreMark> known = present.said().map(StoreOwner::mark);
+        Optional<StoreMark> known = present.stored().map(StoreOwner::mark);
         if (known.isPresent() && isOurs() && request.acceptLoss() == null) {
             return known.get();
         }

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ public final class TopicMap {
 
     /** @throws FreshetException INVALID if the file is not a map, or contradicts itself */
     static List<Entry> read(Path file) {
-        String text = SavedText.read(file);
+        String text = TextFiles.read(file);
         TopicMap map = new TopicMap(file);
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() == null) {

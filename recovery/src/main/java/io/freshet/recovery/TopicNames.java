@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** What the metadata mirror and the map say about topics. Objects identify a partition only by its stream ID. Immutable once built. */
+/** The topics in the metadata mirror and in the map. Objects identify a partition only by its stream ID. Immutable once built. */
 final class TopicNames {
     private final Map<Long, Name> names = new TreeMap<>();
     private final Map<Long, Long> ends = new TreeMap<>();

@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The S3 WALs in a bucket. Their records are not copied: the rebuilt metadata names the WALs, and whoever opens a stream reads them.
- * Those of the node that will start are named as not sealed, so that its first start fences and seals them, as after any crash. Those
- * of other nodes, which are gone, and one that ends at a damaged slot, are named as sealed at the end that was found.
+ * The S3 WALs in a bucket. Their records are not copied: the rebuilt metadata refers to the WALs, and a stream's leader reads them.
+ * The WALs of the rebuilt node are registered as unsealed, so that its first start fences and seals them, as after a crash. The WALs
+ * of other nodes, and those that end at a damaged slot, are registered as sealed at the end that was found.
  * So are the WALs in other stores, which {@link FoundPlacedWal} reads. Used by one thread.
  */
 final class WalContent {
@@ -45,7 +45,7 @@ final class WalContent {
 
     private final List<FoundWal.Usable> usable = new ArrayList<>();
     private final Map<Long, List<StreamSegment>> segments = new TreeMap<>();
-    /** Where the records end that slots hold which do not count. */
+    /** The end offsets of the records in discarded slots. */
     private final Map<Long, Long> lostEnds = new TreeMap<>();
 
     private final Map<Long, Integer> epochs = new HashMap<>();
@@ -113,14 +113,14 @@ final class WalContent {
         slots++;
         maxBrokerEpoch = Math.max(maxBrokerEpoch, key.brokerEpoch());
         verdict.findings().forEach(findings::add);
-        boolean isSound = verdict.findings().isEmpty();
-        List<StreamSegment> held = isSound
+        boolean isIntact = verdict.findings().isEmpty();
+        List<StreamSegment> held = isIntact
                 ? layout.segments().stream().map(SegmentTrailer::segment).toList()
                 : List.of();
         String prefix = verdict.key().substring(0, verdict.key().lastIndexOf('/'));
         found.computeIfAbsent(prefix, name -> new FoundWal(key.brokerId(), key.brokerEpoch(), key.brokerId() != nodeId))
-                .add(key.number(), new FoundWal.Slot(isSound, verdict.isFence(), held));
-        if (isSound) {
+                .add(key.number(), new FoundWal.Slot(isIntact, verdict.isFence(), held));
+        if (isIntact) {
             addStreams(verdict.key(), layout);
         }
     }
@@ -246,7 +246,7 @@ final class WalContent {
         return others;
     }
 
-    /** The greatest leader epoch of a stream's records; −1 if there is none. */
+    /** The maximum leader epoch of a stream's records; −1 if there is none. */
     int leaderEpoch(long streamId) {
         return epochs.getOrDefault(streamId, -1);
     }

@@ -7,7 +7,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.wal.s3.WalExtent;
 import io.freshet.wal.s3.WalNotes;
 import java.nio.ByteBuffer;
@@ -79,7 +79,7 @@ public final class WalEnding {
 
     private Report end(ObjectKeys.Slot slot) {
         PlacedWals.Name name = PlacedWals.Name.of(slot);
-        Optional<StoragePages.Wal> state = options.node().map(node -> requireAbandoned(node, slot));
+        Optional<StorageResponses.Wal> state = options.node().map(node -> requireAbandoned(node, slot));
         Optional<WalPlacement> placement = state.isPresent()
                 ? state.map(wal -> new WalPlacement(1, wal.stores())).filter(stores -> !stores.isMain())
                 : placed.placement(name);
@@ -94,7 +94,7 @@ public final class WalEnding {
         placed.requireOwnStores(name, placement.get(), true);
         PlacedWal wal = placed.of(name, placement.get());
         if (wal.isExpress()) {
-            return endExpress(wal, state.map(StoragePages.Wal::startSlot).orElse(slot.number()));
+            return endExpress(wal, state.map(StorageResponses.Wal::startSlot).orElse(slot.number()));
         }
         Optional<OpenStore> own = wal.counting().stream()
                 .findFirst()
@@ -102,9 +102,9 @@ public final class WalEnding {
         return own.map(store -> endAtGap(store, slot)).orElseGet(() -> discardStore(wal, slot.number()));
     }
 
-    private static StoragePages.Wal requireAbandoned(NodeStorage node, ObjectKeys.Slot slot) {
+    private static StorageResponses.Wal requireAbandoned(NodeStorage node, ObjectKeys.Slot slot) {
         String name = "The " + WalEpochs.describe(slot.brokerId(), slot.brokerEpoch());
-        StoragePages.Wal wal = node.wals().stream()
+        StorageResponses.Wal wal = node.wals().stream()
                 .filter(known -> known.brokerId() == slot.brokerId() && known.brokerEpoch() == slot.brokerEpoch())
                 .findFirst()
                 .orElseThrow(() -> invalid(name + " is unknown to the cluster or already retired. Check the key"));

@@ -5,7 +5,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import java.util.Collection;
@@ -47,7 +47,7 @@ final class WalFsck {
     }
 
     /** Returns the number of slots that were verified. */
-    long check(StoragePages.Wal state) {
+    long check(StorageResponses.Wal state) {
         if (state.stores().isEmpty()) {
             return checkInMainStore(state);
         }
@@ -55,7 +55,7 @@ final class WalFsck {
     }
 
     /** Only the seal or the owner determines which slots must exist. The others are verified if they do. */
-    private long checkInMainStore(StoragePages.Wal state) {
+    private long checkInMainStore(StorageResponses.Wal state) {
         PlacedWal wal = placed.of(nameOf(state), WalPlacement.MAIN);
         long end = isSealed(state) ? state.sealedEndSlot() : state.acknowledgedEndSlot();
         Set<Long> slots = new TreeSet<>(wal.list(state.startSlot()));
@@ -72,7 +72,7 @@ final class WalFsck {
         return slots.size();
     }
 
-    private void checkObject(StoragePages.Wal state, ObjectVerdict verdict, long end) {
+    private void checkObject(StorageResponses.Wal state, ObjectVerdict verdict, long end) {
         long slot = ObjectKeys.slot(verdict.key()).orElseThrow().number();
         for (Finding finding : verdict.findings()) {
             if ((slot < end || finding.kind() != Kind.MISSING) && isStillNeeded(state, slot)) {
@@ -85,7 +85,7 @@ final class WalFsck {
         }
     }
 
-    private long checkInWalStores(StoragePages.Wal state) {
+    private long checkInWalStores(StorageResponses.Wal state) {
         PlacedWal wal = placed.of(nameOf(state), new WalPlacement(1, state.stores()));
         OptionalLong notedEnd = wal.notedEnd(findings);
         OptionalLong recordedEnd = isSealed(state) ? OptionalLong.of(state.sealedEndSlot()) : notedEnd;
@@ -99,7 +99,7 @@ final class WalFsck {
                 .toList();
         slots.putAll(wal.readAll(reads, unlisted, wal.counting(), deep));
 
-        Optional<StoragePages.Wal> now = refreshed(state).filter(other -> !isFreed(other));
+        Optional<StorageResponses.Wal> now = refreshed(state).filter(other -> !isFreed(other));
         if (now.isPresent()) {
             long start = Math.min(end, now.get().startSlot());
             Collection<SlotCopies> needed = slots.subMap(start, end).values();
@@ -121,25 +121,25 @@ final class WalFsck {
         return slots.values().stream().filter(SlotCopies::hasData).count();
     }
 
-    private Optional<StoragePages.Wal> refreshed(StoragePages.Wal state) {
+    private Optional<StorageResponses.Wal> refreshed(StorageResponses.Wal state) {
         return node.wals().stream()
                 .filter(other -> nameOf(other).equals(nameOf(state)))
                 .findFirst();
     }
 
-    private boolean isStillNeeded(StoragePages.Wal state, long slot) {
+    private boolean isStillNeeded(StorageResponses.Wal state, long slot) {
         return refreshed(state).filter(now -> slot >= now.startSlot()).isPresent();
     }
 
-    private static PlacedWals.Name nameOf(StoragePages.Wal wal) {
+    private static PlacedWals.Name nameOf(StorageResponses.Wal wal) {
         return new PlacedWals.Name(wal.brokerId(), wal.brokerEpoch());
     }
 
-    private static boolean isSealed(StoragePages.Wal wal) {
+    private static boolean isSealed(StorageResponses.Wal wal) {
         return wal.sealedEndSlot() != WalState.NOT_SEALED;
     }
 
-    private static boolean isFreed(StoragePages.Wal wal) {
+    private static boolean isFreed(StorageResponses.Wal wal) {
         return isSealed(wal) && wal.startSlot() >= wal.sealedEndSlot();
     }
 

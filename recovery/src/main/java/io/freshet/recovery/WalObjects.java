@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class WalObjects {
     private WalObjects() {}
 
-    /** The meaning of a placement, an end or a store's mark or owner, as lines; empty if {@code key} names none of these, or does not exist. */
+    /** The meaning of a placement, an end or a store's mark or owner, as lines; empty if {@code key} is none of these, or does not exist. */
     public static Optional<List<String>> describe(OpenStore store, String key) {
         if (key.equals(ObjectKeys.WAL_STORE_MARK)) {
             return store.await(StoreMarks.read(store.writable())).map(mark -> List.of("Mark of a WAL store: " + mark));

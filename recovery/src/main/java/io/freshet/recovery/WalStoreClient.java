@@ -53,9 +53,9 @@ final class WalStoreClient implements AutoCloseable {
         }
         return !owner.isEmpty()
                 && OwnerObject.read(main.writable())
-                        .said()
-                        .filter(said -> !owner.equals(
-                                WalStoreOwner.name(clusterId, said.mark().storeId())))
+                        .stored()
+                        .filter(stored -> !owner.equals(
+                                WalStoreOwner.name(clusterId, stored.mark().storeId())))
                         .isPresent();
     }
 

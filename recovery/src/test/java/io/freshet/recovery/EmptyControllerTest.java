@@ -13,7 +13,7 @@ import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.mirror.MirrorKeys;
 import io.freshet.recovery.AutoFormat.RestoreMode;
-import io.freshet.recovery.VoterMeeting.Decision;
+import io.freshet.recovery.VoterDiscovery.Decision;
 import io.freshet.server.UnformattedNode.Quorum;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
@@ -135,7 +135,7 @@ class EmptyControllerTest {
             EmptyController second = start(2, own);
             first.attempt();
             for (int round = 0; round < 4; round++) {
-                nowNs += VoterMeeting.PRESENCE.toNanos() / 2;
+                nowNs += VoterDiscovery.PRESENCE.toNanos() / 2;
                 second.attempt();
                 assertThat(first.attempt().orElseThrow()).contains("the nodes [1, 2] are running");
             }
@@ -180,7 +180,7 @@ class EmptyControllerTest {
         start(2).attempt();
         assertThat(first.attempt().orElseThrow()).contains("the nodes [1, 2] are running");
 
-        nowNs += VoterMeeting.PRESENCE.toNanos();
+        nowNs += VoterDiscovery.PRESENCE.toNanos();
         first.attempt();
         start(3).attempt();
         assertThat(first.attempt().orElseThrow()).contains("the nodes [1, 3] are running");
@@ -261,7 +261,7 @@ class EmptyControllerTest {
     }
 
     private Decision creation() {
-        return VoterMeeting.decision(new ObjectMirrorStore(store.writable()), EmptyController.CREATION)
+        return VoterDiscovery.decision(new ObjectMirrorStore(store.writable()), EmptyController.CREATION)
                 .orElseThrow();
     }
 

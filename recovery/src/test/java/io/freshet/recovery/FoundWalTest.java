@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Each slot n holds offsets [n, n+1) of stream 1 unless it is said otherwise. */
+/** Each slot n holds offsets [n, n+1) of stream 1 by default. */
 class FoundWalTest {
     private static final Slot FENCE = new Slot(true, true, List.of());
     private static final Slot DAMAGED = new Slot(false, false, List.of());

@@ -4,7 +4,7 @@ package io.freshet.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ class PlacedWalFsckTest {
     private Fsck.Report fsck() {
         return Fsck.run(
                 wal,
-                new StoragePages.Overview("old", 1, "", 0, 0, 0, 0),
+                new StorageResponses.Overview("old", 1, "", 0, 0, 0, 0),
                 wal.main,
                 2,
                 true,

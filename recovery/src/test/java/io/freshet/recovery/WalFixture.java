@@ -17,7 +17,7 @@ import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.WalStorePool;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.wal.WalEntry;
@@ -134,7 +134,7 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
         return root.resolve(store).resolve(key(slot));
     }
 
-    /** Deletes the slots [from, to) from the named stores. */
+    /** Deletes the slots [from, to) from the given stores. */
     void delete(long from, long to, String... names) throws IOException {
         for (String name : names) {
             for (long slot = from; slot < to; slot++) {
@@ -207,8 +207,8 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     }
 
     @Override
-    public List<StoragePages.Wal> wals() {
-        return List.of(new StoragePages.Wal(
+    public List<StorageResponses.Wal> wals() {
+        return List.of(new StorageResponses.Wal(
                 1,
                 epoch,
                 state.startSlot(),
@@ -224,10 +224,10 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     public void forEachSegment(long streamId, long offset, Consumer<StreamSegment> visitor) {}
 
     @Override
-    public void forEachStream(Consumer<StoragePages.Stream> visitor) {}
+    public void forEachStream(Consumer<StorageResponses.Stream> visitor) {}
 
     @Override
-    public List<StoragePages.Stream> stream(long streamId) {
+    public List<StorageResponses.Stream> stream(long streamId) {
         return List.of();
     }
 

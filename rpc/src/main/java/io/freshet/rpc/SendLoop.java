@@ -114,7 +114,8 @@ public final class SendLoop implements AutoCloseable {
             while (!isClosed) {
                 try {
                     poll();
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
+                    // No health check watches this thread, so it must also survive a lack of direct memory.
                     // The client has discarded the responses of this poll, whichever node they came from.
                     LOG.warn("Closing all connections of this thread after an unexpected error", e);
                     nodeIds.forEach(client::close);

@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link WireWriter} wrote. Every read checks that the bytes are there: damage is a FreshetException INVALID that
- * says what was read and where. One thread.
+ * Reads the output of {@link WireWriter}. Every read is bounds-checked; corrupt input causes a FreshetException INVALID that states what
+ * was being read and where. Not thread-safe.
  */
 public final class WireReader {
     private final UnaryOperator<String> describe;

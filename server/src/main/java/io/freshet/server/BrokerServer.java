@@ -10,10 +10,10 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.Route;
-import io.freshet.server.lifecycle.Departure;
+import io.freshet.server.lifecycle.ControlledShutdown;
 import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
-import io.freshet.server.lifecycle.Runtime;
 import io.freshet.server.wal.WalDevices;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -37,7 +37,7 @@ public final class BrokerServer implements NodeServer {
     private final ServerConfig config;
 
     private final OpenedParts opened = new OpenedParts();
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final Readiness readiness;
     private final EndOfService endOfService;
     private final BrokerWiring.Wired wired;
@@ -61,7 +61,7 @@ public final class BrokerServer implements NodeServer {
         Threads.SchedulerThread scheduler = opened.add("scheduler", Threads.scheduler("freshet-scheduler"));
         readiness.liveness().watchScheduler(scheduler);
         endOfService.reportTo(readiness.liveness());
-        this.runtime = new Runtime(
+        this.runtime = new NodeRuntime(
                 clock,
                 scheduler,
                 Randomness.secure(),
@@ -162,8 +162,8 @@ public final class BrokerServer implements NodeServer {
     }
 
     /**
-     * After {@link #failure}: whether it came from nothing but a lapsed session, so that a start anew in this process joins
-     * the cluster again. Not if another process has this broker's id, nor if the metadata failed.
+     * After {@link #failure}, returns whether the only cause was an expired session, so that a restart in this process rejoins the cluster.
+     * False if another process has this broker's id or the metadata failed.
      */
     @Override
     public boolean mayRejoin() {
@@ -193,7 +193,7 @@ public final class BrokerServer implements NodeServer {
     /** Without a handover, the last upload alone may take most of the time. */
     @Override
     public Duration closeTimeout() {
-        Duration afterHandover = Departure.timeout(config).plus(CLOSE_TIMEOUT);
+        Duration afterHandover = ControlledShutdown.timeout(config).plus(CLOSE_TIMEOUT);
         return afterHandover.compareTo(MIN_CLOSE_TIMEOUT) > 0 ? afterHandover : MIN_CLOSE_TIMEOUT;
     }
 
@@ -203,7 +203,7 @@ public final class BrokerServer implements NodeServer {
             closed = true;
             if (!endOfService.failure().isDone()) {
                 readiness.phase("stopping: partitions move to other brokers");
-                if (!new Departure(config, wired.metadata(), wired.membership(), runtime.clock()).await()) {
+                if (!new ControlledShutdown(config, wired.metadata(), wired.membership(), runtime.clock()).await()) {
                     wired.lastUpload().onFailedHandover();
                 }
                 readiness.phase("stopping");

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server;
 
+import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.ListenerSecurities;
-import io.freshet.broker.authentication.LoginTokens;
 import io.freshet.broker.authentication.NodePrincipal;
 import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.authentication.ScramUsers;
@@ -14,7 +14,7 @@ import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.ClientRouting;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.feature.SharedServices;
-import io.freshet.broker.http.LoginPage;
+import io.freshet.broker.http.LoginEndpoint;
 import io.freshet.broker.http.TokenEndpoint;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.load.LoadReporter;
@@ -27,8 +27,8 @@ import io.freshet.broker.metrics.RequestTimeSeries;
 import io.freshet.broker.partition.Ownership;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.peers.PeerHealth;
-import io.freshet.broker.peers.QuestionApi;
-import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.broker.peers.PeerRequestApi;
+import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.quota.ConnectionQuotas;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
@@ -46,25 +46,25 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.WalStorePool;
 import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.ReservedPorts;
-import io.freshet.server.admission.MetadataHome;
+import io.freshet.server.admission.MetadataBootstrap;
 import io.freshet.server.admission.StoreAdmission;
 import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.health.FencingHealth;
 import io.freshet.server.health.LeaseHealth;
 import io.freshet.server.health.QuorumWatch;
-import io.freshet.server.health.StoreReach;
+import io.freshet.server.health.StoreReachability;
 import io.freshet.server.inspect.BalanceQueries;
-import io.freshet.server.inspect.StoragePages;
 import io.freshet.server.inspect.StorageQueries;
-import io.freshet.server.lifecycle.Early;
+import io.freshet.server.inspect.StorageResponses;
+import io.freshet.server.lifecycle.BackgroundOpen;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.LastUpload;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
-import io.freshet.server.lifecycle.Runtime;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.server.quorum.QuorumReads;
 import io.freshet.server.quorum.QuorumWalRegistry;
-import io.freshet.server.wal.BlockWalNotes;
+import io.freshet.server.wal.BlockWalReporter;
 import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.LaneNames;
 import io.freshet.server.wal.LaneSettlement;
@@ -96,7 +96,7 @@ final class BrokerWiring {
     private static final int MAX_QUEUED_STORAGE_REQUESTS = 64;
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final WalDevices walDevices;
     private final Readiness readiness;
     private final EndOfService endOfService;
@@ -118,7 +118,7 @@ final class BrokerWiring {
             LastUpload lastUpload) {}
 
     /** How clients authenticate. */
-    private record Security(LoginTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
+    private record Security(DelegationTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
 
     /** The metadata of the cluster, and the object store that belongs to it. */
     private record Quorum(
@@ -134,7 +134,7 @@ final class BrokerWiring {
 
     BrokerWiring(
             ServerConfig config,
-            Runtime runtime,
+            NodeRuntime runtime,
             WalDevices walDevices,
             Readiness readiness,
             EndOfService endOfService,
@@ -151,9 +151,10 @@ final class BrokerWiring {
 
     Wired wire(boolean mayFormat) {
         MetadataNodes.loadAhead();
-        MetadataHome home = new MetadataHome(config, runtime);
+        MetadataBootstrap home = new MetadataBootstrap(config, runtime);
         home.requireUsable(mayFormat);
-        Early<StorageWiring.OpenedStore> earlyStore = Early.start("freshet-start-store", storageWiring::openStore);
+        BackgroundOpen<StorageWiring.OpenedStore> earlyStore =
+                BackgroundOpen.start("freshet-start-store", storageWiring::openStore);
         opened.add("object store of a failed start", earlyStore);
         HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
         Security security = openSecurity();
@@ -168,13 +169,14 @@ final class BrokerWiring {
         authenticate(security, quorum, http);
         Registration registration = register(quorum, security, blockWal);
         String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
-        new LoginPage(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
+        new LoginEndpoint(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
         new TokenEndpoint(http.gate()).addTo(http.routes());
-        BlockWalNotes notes = opened.add(
+        BlockWalReporter notes = opened.add(
                 "notes on the block WAL",
-                new BlockWalNotes(
+                new BlockWalReporter(
                         quorum.node,
-                        new BlockWalNotes.Registration(config.nodeId(), registration.brokerEpoch, registration.lanes),
+                        new BlockWalReporter.Registration(
+                                config.nodeId(), registration.brokerEpoch, registration.lanes),
                         config.wal(),
                         wal::blockWal,
                         runtime.scheduler()));
@@ -185,10 +187,10 @@ final class BrokerWiring {
                 runtime,
                 quorum.wiring.brokerConfigs(),
                 registration.membership.lease(),
-                quorum.wiring.rights(),
+                quorum.wiring.permissions(),
                 security.tokens);
         FeatureContext context = openPartitions(quorum, registration, streams, kafka, http);
-        http.gate().connect(context.cluster().peers(), context.endpoints().questions());
+        http.gate().connect(context.cluster().peers(), context.endpoints().peerRequests());
         serveInspection(context, quorum.node, wal, bootstrap);
         Features features = opened.add("features of a failed start", new Features());
         features.start(context);
@@ -199,10 +201,17 @@ final class BrokerWiring {
                 quorum, registration.membership.lease(), context.topics().partitions(), wal);
         PeerHealth peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         FailoverWarning failover = new FailoverWarning(config, quorum.node);
-        opened.add("features", features).onServing(new BrokerStatus(bootstrap, () -> consoleProblems(peers, lease, wal, quorum.fencing), wal::expressStores, network::clients, quorum.wiring::describeQuorum, failover::text));
+        opened.add("features", features)
+                .onServing(new BrokerStatus(
+                        bootstrap,
+                        () -> consoleProblems(peers, lease, wal, quorum.fencing),
+                        wal::expressStores,
+                        network::clients,
+                        quorum.wiring::describeQuorum,
+                        failover::text));
 
         watchForFailures(quorum, registration, wal);
-        StoreReach reach = new StoreReach(quorum.walStores, config, runtime, wal);
+        StoreReachability reach = new StoreReachability(quorum.walStores, config, runtime, wal);
         BooleanSupplier hasLeft =
                 new IsolationWiring(context, reach, registration.membership, network, endOfService).start(opened);
         Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
@@ -229,7 +238,7 @@ final class BrokerWiring {
     }
 
     private Security openSecurity() {
-        LoginTokens tokens = new LoginTokens(config.kafka(), runtime.clock());
+        DelegationTokens tokens = new DelegationTokens(config.kafka(), runtime.clock());
         ScramUsers users = new ScramUsers(tokens);
         ListenerSecurities listeners = opened.add(
                 "listener security",
@@ -239,7 +248,8 @@ final class BrokerWiring {
         return new Security(tokens, users, listeners);
     }
 
-    private Quorum loadMetadata(MetadataHome home, Early<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
+    private Quorum loadMetadata(
+            MetadataBootstrap home, BackgroundOpen<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
         MetadataWiring wiring = new MetadataWiring(config, runtime);
         readiness.phase("checking the object store");
         StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
@@ -262,7 +272,7 @@ final class BrokerWiring {
     private void authenticate(Security security, Quorum quorum, HttpWiring http) {
         security.users.follow(() -> quorum.node.image().scram());
         quorum.node.addListener(security.tokens);
-        http.serve(HttpMechanisms.of(security.listeners, config.clientListeners()), quorum.wiring.rights());
+        http.serve(HttpMechanisms.of(security.listeners, config.clientListeners()), quorum.wiring.permissions());
         quorum.node.addListener(http.gate());
     }
 
@@ -307,7 +317,9 @@ final class BrokerWiring {
     }
 
     private static boolean routesByZone(SharedServices shared, MetadataImage image) {
-        return shared.find(ClientRouting.class).filter(routing -> routing.isEnabled(image)).isPresent();
+        return shared.find(ClientRouting.class)
+                .filter(routing -> routing.isEnabled(image))
+                .isPresent();
     }
 
     /** Opens the partitions and the Kafka APIs, and returns what features build on. */
@@ -326,12 +338,13 @@ final class BrokerWiring {
                         partitions::open,
                         report -> quorum.node
                                 .controller()
-                                .reportLoads(routesByZone(shared, quorum.node.image()) ? report : report.withoutHomes()),
+                                .reportLoads(
+                                        routesByZone(shared, quorum.node.image()) ? report : report.withoutHomes()),
                         runtime.clock(),
                         runtime.scheduler()));
         runtime.scheduler().schedule(0, loads::reportIfEmpty);
-        QuestionRouter questions = new QuestionRouter();
-        new QuestionApi(questions, quorum.wiring.rights()).register(kafka.router());
+        PeerRequestRouter peerRequests = new PeerRequestRouter();
+        new PeerRequestApi(peerRequests, quorum.wiring.permissions()).register(kafka.router());
         return new FeatureContext(
                 config,
                 new FeatureContext.Services(
@@ -355,12 +368,12 @@ final class BrokerWiring {
                         kafka::useShareStarts),
                 new FeatureContext.Endpoints(
                         kafka.router(),
-                        quorum.wiring.rights(),
+                        quorum.wiring.permissions(),
                         http.routes(),
                         http.registryRoutes(),
-                        questions,
+                        peerRequests,
                         kafka.clientQuotas()),
-                new PeerWiring(config, runtime, quorum.node).open(questions, opened),
+                new PeerWiring(config, runtime, quorum.node).open(peerRequests, opened),
                 shared);
     }
 
@@ -379,9 +392,9 @@ final class BrokerWiring {
         new BalanceQueries(node, bootstrap).addTo(context.endpoints().http());
     }
 
-    private StoragePages.Overview storageOverview(QuorumNode node) {
+    private StorageResponses.Overview storageOverview(QuorumNode node) {
         try (RegistryView registry = node.registry()) {
-            return new StoragePages.Overview(
+            return new StorageResponses.Overview(
                     MetadataFormat.clusterId(config.metadataDirectory()),
                     config.nodeId(),
                     config.storageUri(),
@@ -394,7 +407,7 @@ final class BrokerWiring {
 
     private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {
         Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
-        KafkaServer network = opened.add("network", networkWiring.start(registration.ports, kafka.entrance()));
+        KafkaServer network = opened.add("network", networkWiring.start(registration.ports, kafka.check()));
         http.metrics().add(new RequestTimeSeries(network::requestTimes));
         ConnectionQuotas.of(
                         config.kafka(),
@@ -417,7 +430,7 @@ final class BrokerWiring {
     }
 
     private void watchLaneChanges(
-            Quorum quorum, Registration registration, Partitions partitions, BlockWalNotes notes) {
+            Quorum quorum, Registration registration, Partitions partitions, BlockWalReporter notes) {
         var watching = new LaneSettlement(
                         quorum.node, config.nodeId(), LaneNames.of(config.wal()), partitions::usesOnly, notes::settled)
                 .start(registration.lanes.names(), runtime.scheduler());

@@ -2,7 +2,7 @@
 package io.freshet.server;
 
 import io.freshet.broker.cleaning.CleaningConfig;
-import io.freshet.broker.cleaning.LogCleaning;
+import io.freshet.broker.cleaning.LogCleaner;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.partition.Partition;
@@ -12,7 +12,7 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.StreamStorage;
 import io.freshet.storage.compact.CompactionConfig;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts log compaction and object compaction of the partitions that this broker leads, each on a thread of its own. */
-record CompactionWiring(ServerConfig config, Runtime runtime, Around around) {
+record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around) {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionWiring.class);
     private static final int QUEUE = 4096;
 
@@ -79,7 +79,7 @@ record CompactionWiring(ServerConfig config, Runtime runtime, Around around) {
         if (!new CleanerConfig(config.kafka()).enableCleaner) {
             return partition -> false;
         }
-        LogCleaning cleaning = new LogCleaning(
+        LogCleaner cleaning = new LogCleaner(
                 () -> CleaningConfig.of(new CleanerConfig(liveValues)),
                 parts("freshet-cleaning", around.streams::isOverloaded, opened),
                 partitions::open,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.config.FreshetKeys;
@@ -18,11 +18,11 @@ import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.server.admission.MetadataHome;
+import io.freshet.server.admission.MetadataBootstrap;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
-import io.freshet.server.lifecycle.Runtime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class ControllerServer implements NodeServer {
         try {
             Threads.SchedulerThread scheduler = opened.add("scheduler", Threads.scheduler("freshet-scheduler"));
             readiness.liveness().watchScheduler(scheduler);
-            Runtime runtime = new Runtime(
+            NodeRuntime runtime = new NodeRuntime(
                     clock,
                     scheduler,
                     Randomness.secure(),
@@ -80,9 +80,9 @@ public final class ControllerServer implements NodeServer {
         return new ControllerServer(config, clock);
     }
 
-    private QuorumNode wire(Runtime runtime) {
+    private QuorumNode wire(NodeRuntime runtime) {
         HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
-        http.serve(HttpMechanisms.none(), Rights.ALL);
+        http.serve(HttpMechanisms.none(), Permissions.ALL);
         http.complete();
         MetadataFormat.requireFormatted(config.metadataDirectory());
         readiness.phase("waiting for the metadata quorum's leader");
@@ -95,7 +95,7 @@ public final class ControllerServer implements NodeServer {
     }
 
     /** A controller needs the object store only for the mirror, so it also starts without one. */
-    private Optional<MirrorSettings> mirror(Runtime runtime) {
+    private Optional<MirrorSettings> mirror(NodeRuntime runtime) {
         if (!config.values().containsKey(FreshetKeys.STORAGE_URI)) {
             if (config.metadataMirror() != MirrorMode.OFF) {
                 LOG.warn(
@@ -113,7 +113,7 @@ public final class ControllerServer implements NodeServer {
             return Optional.empty();
         }
         opened.add("object store", store::close);
-        return Optional.of(new MetadataHome(config, runtime).standBy(store));
+        return Optional.of(new MetadataBootstrap(config, runtime).standBy(store));
     }
 
     HealthSource health() {

@@ -10,7 +10,7 @@ import io.freshet.broker.partition.Partitions;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.storage.StreamStorage;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -20,9 +20,9 @@ final class HandOverWiring {
     private static final int QUEUE = 10_000;
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
 
-    HandOverWiring(ServerConfig config, Runtime runtime) {
+    HandOverWiring(ServerConfig config, NodeRuntime runtime) {
         this.config = config;
         this.runtime = runtime;
     }
@@ -41,8 +41,8 @@ final class HandOverWiring {
                 "hand-overs",
                 new HandOvers(new HandOverParts(
                         new Ownership(brokerId, brokerEpoch),
-                        metadata.manifests()::wishes,
-                        metadata.manifests()::wishesVersion,
+                        metadata.manifests()::pendingReassignments,
+                        metadata.manifests()::reassignmentsVersion,
                         metadata::image,
                         partitions::log,
                         streams::uploadNow,

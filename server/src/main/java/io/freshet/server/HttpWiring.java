@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.HttpHostNames;
 import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.http.HttpAuthenticationMode;
 import io.freshet.broker.http.HttpGate;
-import io.freshet.broker.http.HttpLogin;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.RegistryRoutes;
-import io.freshet.broker.metrics.MetricsPages;
+import io.freshet.broker.metrics.MetricsEndpoints;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.http.AllowedHosts;
 import io.freshet.http.ConsoleServer;
 import io.freshet.http.HealthSource;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -38,7 +38,7 @@ final class HttpWiring {
     private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
 
     private final ServerConfig config;
-    private final MetricsPages metrics;
+    private final MetricsEndpoints metrics;
     private final HttpGate gate;
     private final HttpRoutes routes;
     private final RegistryRoutes registryRoutes;
@@ -46,15 +46,15 @@ final class HttpWiring {
     private final Optional<ConsoleServer> registryListener;
     private final AtomicBoolean isComplete = new AtomicBoolean();
 
-    private HttpWiring(ServerConfig config, Runtime runtime, HealthSource health, OpenedParts opened) {
+    private HttpWiring(ServerConfig config, NodeRuntime runtime, HealthSource health, OpenedParts opened) {
         this.config = config;
         HttpTls tls = config.isHttpSecured() || config.isRegistrySecured() ? HttpTls.open(runtime.security()) : null;
         bindProcessMetrics(runtime.meters(), opened);
-        this.metrics = opened.add("metrics endpoints", new MetricsPages(runtime.meters(), runtime.scheduler()));
+        this.metrics = opened.add("metrics endpoints", new MetricsEndpoints(runtime.meters(), runtime.scheduler()));
         this.gate = opened.add(
                 "HTTP authentication",
                 new HttpGate(
-                        HttpLogin.of(config.kafka().getString(FreshetKeys.HTTP_LOGIN)),
+                        HttpAuthenticationMode.of(config.kafka().getString(FreshetKeys.HTTP_LOGIN)),
                         new HttpGate.Parts(
                                 config.nodeId(), runtime.clock(), runtime.scheduler(), runtime.randomness(), tls)));
         this.routes = HttpRoutes.create(gate, isComplete::get);
@@ -84,7 +84,7 @@ final class HttpWiring {
     }
 
     /** Serves the probes, the metrics and the console's files. Other paths get 503 until their routes are added. */
-    static HttpWiring start(ServerConfig config, Runtime runtime, HealthSource health, OpenedParts opened) {
+    static HttpWiring start(ServerConfig config, NodeRuntime runtime, HealthSource health, OpenedParts opened) {
         Gauge.builder(
                         "freshet.node.ready",
                         health,
@@ -124,18 +124,18 @@ final class HttpWiring {
     }
 
     /** Starts to authenticate and authorize requests. */
-    void serve(HttpMechanisms mechanisms, Rights rights) {
-        gate.serve(mechanisms, HttpTokenSettings.of(config.kafka()), rights);
-        if (!gate.asksForLogin()
+    void serve(HttpMechanisms mechanisms, Permissions permissions) {
+        gate.serve(mechanisms, HttpTokenSettings.of(config.kafka()), permissions);
+        if (!gate.requiresAuthentication()
                 && !mechanisms.bearers().isEmpty()
                 && (listener.isPresent() || registryListener.isPresent())) {
             LOG.warn(
                     "The HTTP listener does not authenticate users; set http.login=required to require OAUTHBEARER tokens there too");
         }
-        if (gate.asksForLogin() && !config.isHttpSecured() && !config.isHttpForThisMachine()) {
+        if (gate.requiresAuthentication() && !config.isHttpSecured() && !config.isHttpForThisMachine()) {
             warnOfCleartext(FreshetKeys.HTTP_LISTENER, config.httpListener());
         }
-        if (gate.asksForLogin() && !config.isRegistrySecured() && !config.isRegistryForThisMachine()) {
+        if (gate.requiresAuthentication() && !config.isRegistrySecured() && !config.isRegistryForThisMachine()) {
             warnOfCleartext(FreshetKeys.REGISTRY_LISTENER, config.registryListener());
         }
     }
@@ -153,7 +153,7 @@ final class HttpWiring {
         isComplete.set(true);
     }
 
-    MetricsPages metrics() {
+    MetricsEndpoints metrics() {
         return metrics;
     }
 

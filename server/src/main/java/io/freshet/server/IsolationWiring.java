@@ -5,13 +5,13 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.membership.Membership;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.protocol.KafkaServer;
 import io.freshet.server.health.StoreIsolation;
-import io.freshet.server.health.StoreReach;
+import io.freshet.server.health.StoreReachability;
 import io.freshet.server.health.WriteProbe;
 import io.freshet.server.lifecycle.EndOfService;
 import java.util.List;
@@ -26,27 +26,31 @@ import org.slf4j.LoggerFactory;
  * seal its S3 WAL as after a crash. The rest of the node keeps running meanwhile, because it may be a voter.
  */
 record IsolationWiring(
-        FeatureContext context, StoreReach reach, Membership membership, KafkaServer network, EndOfService endOfService)
+        FeatureContext context,
+        StoreReachability reach,
+        Membership membership,
+        KafkaServer network,
+        EndOfService endOfService)
         implements StoreIsolation.Broker {
     static final String HAS_LEFT =
             "this broker released its partitions because it cannot reach the object store; it rejoins when the store has been reachable for "
                     + FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS;
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWiring.class);
-    private static final String QUESTION = "reaches-store";
-    private static final String WAL_QUESTION = "reaches-wal-stores";
+    private static final String REQUEST = "reaches-store";
+    private static final String WAL_REQUEST = "reaches-wal-stores";
 
     /** The WAL stores that a broker can write to, provided that it can write to the object store too. */
     record WalStoresReached(List<String> locations) {}
 
-    /** Returns a check of whether the broker has given up its partitions. */
+    /** Returns a check of whether the broker has released its partitions. */
     BooleanSupplier start(OpenedParts opened) {
-        context.endpoints().questions().add(QUESTION, question -> reach.probe().thenApply(Object.class::cast));
+        context.endpoints().peerRequests().add(REQUEST, request -> reach.probe().thenApply(Object.class::cast));
         context.endpoints()
-                .questions()
+                .peerRequests()
                 .add(
-                        WAL_QUESTION,
-                        question -> reach.probe()
+                        WAL_REQUEST,
+                        request -> reach.probe()
                                 .thenApply(isReached -> new WalStoresReached(isReached ? walLocations() : List.of())));
         long timeoutMs = context.config().kafka().getLong(FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS);
         if (timeoutMs < 0) {
@@ -86,24 +90,24 @@ record IsolationWiring(
         return reach.probe();
     }
 
-    /** A broker that does not respond, or whose version does not know the question, counts as not reaching the store. */
+    /** A broker that does not respond, or whose version does not support the request, counts as not reaching the store. */
     @Override
     public CompletableFuture<Boolean> anotherReachesStore() {
-        return WriteProbe.atLeast(1, others().stream().map(this::ask).toList());
+        return WriteProbe.atLeast(1, others().stream().map(this::query).toList());
     }
 
     /** Only a broker that can write to the same WAL stores could take over. */
-    private CompletableFuture<Boolean> ask(int brokerId) {
+    private CompletableFuture<Boolean> query(int brokerId) {
         List<String> own = walLocations();
         Peers peers = context.cluster().peers();
         return own.isEmpty()
-                ? peers.ask(brokerId, Question.about(QUESTION), Boolean.class)
-                : peers.ask(brokerId, Question.about(WAL_QUESTION), WalStoresReached.class)
+                ? peers.query(brokerId, PeerRequest.about(REQUEST), Boolean.class)
+                : peers.query(brokerId, PeerRequest.about(WAL_REQUEST), WalStoresReached.class)
                         .thenApply(reached -> reached.locations().containsAll(own));
     }
 
     private List<String> walLocations() {
-        return StoreReach.walLocations(context.config().wal());
+        return StoreReachability.walLocations(context.config().wal());
     }
 
     @Override

@@ -7,10 +7,10 @@ import io.freshet.broker.admin.ControlApis;
 import io.freshet.broker.admin.ControlParts;
 import io.freshet.broker.admin.TopicConfigs;
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Entrances;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AuthorizationChecks;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
-import io.freshet.broker.authentication.LoginTokens;
+import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
@@ -57,8 +57,8 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.protocol.RequestHandler;
-import io.freshet.server.lifecycle.OpenedAll;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
+import io.freshet.server.lifecycle.OpenPartitionsWatch;
 import io.freshet.storage.StreamStorage;
 import io.freshet.wal.s3.SealedWals;
 import io.micrometer.core.instrument.Counter;
@@ -86,14 +86,14 @@ final class KafkaWiring {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(120);
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final Lease lease;
     private final BrokerConfigs brokerConfigs;
     private final AbstractConfig liveValues;
     private final TopicConfigs topicConfigs;
     private final MovingPartitions moving = new MovingPartitions();
-    private final Rights rights;
-    private final LoginTokens tokens;
+    private final Permissions permissions;
+    private final DelegationTokens tokens;
     private final ApiRouter router;
     private final TrafficByTopic traffic;
     private final ClientPushes pushes;
@@ -114,20 +114,20 @@ final class KafkaWiring {
 
     KafkaWiring(
             ServerConfig config,
-            Runtime runtime,
+            NodeRuntime runtime,
             BrokerConfigs brokerConfigs,
             Lease lease,
-            Rights rights,
-            LoginTokens tokens) {
+            Permissions permissions,
+            DelegationTokens tokens) {
         this.config = config;
         this.runtime = runtime;
         this.brokerConfigs = brokerConfigs;
         this.lease = lease;
-        this.rights = rights;
+        this.permissions = permissions;
         this.tokens = tokens;
         this.traffic = new TrafficByTopic(config.kafka().rack().orElse(""));
         this.pushes = new ClientPushes(runtime.clock());
-        this.router = new ApiRouter(rights, Entrances::ofBroker);
+        this.router = new ApiRouter(permissions, AuthorizationChecks::ofBroker);
         this.liveValues = brokerConfigs.liveValues();
         this.topicConfigs = new TopicConfigs(brokerConfigs);
     }
@@ -188,7 +188,7 @@ final class KafkaWiring {
     }
 
     /** What requests come to first: the router, behind the quotas of clients and the coordinators' lease check. */
-    RequestHandler entrance() {
+    RequestHandler check() {
         PartitionLogs partitions = Objects.requireNonNull(leased, "the partitions are not open");
         return new QuotaGate(clientQuotas(), runtime.meters(), new LeaseGate(partitions, runtime.scheduler(), router));
     }
@@ -239,7 +239,7 @@ final class KafkaWiring {
                 "Opening partitions",
                 OPEN_TIMEOUT,
                 () -> partitions.open().size() + (long) slotsRead.count(),
-                new OpenedAll(config.nodeId(), metadata, partitions, runtime).future());
+                new OpenPartitionsWatch(config.nodeId(), metadata, partitions, runtime).future());
         Metrics kafkaMetrics = opened.add("kafka metrics", new Metrics());
         MetricsRegistry yammer = new MetricsRegistry();
         opened.add("coordinator metrics", yammer::shutdown);
@@ -258,7 +258,7 @@ final class KafkaWiring {
         KRaftMetadataCache cache = ControlApis.cacheOf(config.nodeId(), metadata);
         shares = new ShareWiring(config, runtime, coordinators, cache, opened);
         GroupCoordination groups = opened.add(
-                "groups", GroupCoordination.start(coordinators, wiring.verifier(), rights, shares.sources()));
+                "groups", GroupCoordination.start(coordinators, wiring.verifier(), permissions, shares.sources()));
         groupCoordinator = groups.coordinator();
         TransactionParts transactions = wiring.start(partitions, groups, opened);
         topicControllers = ControlApis.register(
@@ -273,7 +273,7 @@ final class KafkaWiring {
                         shares.coordination(),
                         partitions,
                         log -> ((Partition) log).sizeBytes(),
-                        rights,
+                        permissions,
                         tokens,
                         store.describe()));
         LedPartitions<PartitionQueries> led =
@@ -286,7 +286,7 @@ final class KafkaWiring {
                 wiring.verifier(),
                 transactions.coordination().settings());
         startTelemetry(metadata, opened);
-        shares.start(router, led, rights);
+        shares.start(router, led, permissions);
         new HandOverWiring(config, runtime).start(metadata, partitions, streams, brokerEpoch, moving, opened);
         RetentionGuard guard = partition -> hasAllGuards ? retentionGuards.neededFrom(partition) : 0;
         new CompactionWiring(config, runtime, new CompactionWiring.Around(store, metadata, streams, guard, brokerEpoch))
@@ -338,7 +338,7 @@ final class KafkaWiring {
                 runtime.clock(),
                 runtime.scheduler(),
                 runtime.meters(),
-                rights);
+                permissions);
         streams.addOverloadListener(produce::overloaded);
         moving.addListener(produce::moving);
         router.register(ApiKeys.PRODUCE, produce);
@@ -350,14 +350,14 @@ final class KafkaWiring {
                 runtime.scheduler(),
                 config.kafka().getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG),
                 runtime.meters(),
-                rights);
+                permissions);
         router.register(ApiKeys.FETCH, fetches);
-        router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, rights));
-        router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, rights));
+        router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, permissions));
+        router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, permissions));
         router.register(
                 ApiKeys.DELETE_RECORDS,
-                new DeleteRecordsHandler(led, topicConfigs, metadata::mirrored, runtime.scheduler(), rights));
-        router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, rights));
+                new DeleteRecordsHandler(led, topicConfigs, metadata::mirrored, runtime.scheduler(), permissions));
+        router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, permissions));
     }
 
     private void startTelemetry(MetadataNode metadata, OpenedParts opened) {

@@ -4,14 +4,14 @@ package io.freshet.server;
 import io.freshet.broker.admin.BrokerConfigs;
 import io.freshet.broker.admin.ConfigChangeValidation;
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.QuorumSettings;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.controller.LeaderForward;
+import io.freshet.broker.controller.LeaderForwarder;
 import io.freshet.broker.controller.QuorumApis;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
@@ -40,10 +40,10 @@ import io.freshet.metadata.remote.EnvelopeChannel;
 import io.freshet.metadata.remote.EnvelopeSettings;
 import io.freshet.server.health.SocketProbes;
 import io.freshet.server.lifecycle.Liveness;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
-import io.freshet.server.lifecycle.Runtime;
 import io.freshet.server.quorum.ControllerListener;
-import io.freshet.server.quorum.ControllerRegistering;
+import io.freshet.server.quorum.ControllerRegistrar;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataWiring {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
-    /** A node that waits is what the others may lack for a majority; ending it would help nobody. */
+    /** The other nodes may need a waiting node for a majority, so stopping it would not help. */
     static final Duration QUORUM_TIMEOUT = Duration.ofMinutes(10);
 
     /** Each takes 20 s when the quorum has no leader. */
@@ -78,19 +78,19 @@ public final class MetadataWiring {
 
     private final ServerConfig config;
     private final QuorumSettings quorum;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final AtomicReference<ConfigurationsImage> configurations =
             new AtomicReference<>(ConfigurationsImage.EMPTY);
     private final BrokerConfigs brokerConfigs;
-    private final RightsWiring rights;
-    private @Nullable LeaderForward leader;
+    private final AuthorizerWiring permissions;
+    private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
 
-    public MetadataWiring(ServerConfig config, Runtime runtime) {
+    public MetadataWiring(ServerConfig config, NodeRuntime runtime) {
         this.config = config;
         this.quorum = config.quorum();
         this.runtime = runtime;
-        this.rights = new RightsWiring(config, runtime);
+        this.permissions = new AuthorizerWiring(config, runtime);
         this.brokerConfigs = new BrokerConfigs(
                 config.nodeId(),
                 KafkaSettings.DEFINITION,
@@ -105,8 +105,8 @@ public final class MetadataWiring {
     }
 
     /** What callers may do on any listener of this node. */
-    Rights rights() {
-        return rights.rights();
+    Permissions permissions() {
+        return permissions.permissions();
     }
 
     /**
@@ -117,7 +117,7 @@ public final class MetadataWiring {
         QuorumNode node = launch(mirror, readiness.liveness(), opened);
         readiness.phase("waiting for the metadata quorum's leader, and replaying the metadata log");
         Waiting.whileProgressing("the connection to the metadata quorum", QUORUM_TIMEOUT, node::progress, node.ready());
-        Waiting.on("the initial load of the ACLs", READY_TIMEOUT, rights.loaded());
+        Waiting.on("the initial load of the ACLs", READY_TIMEOUT, permissions.loaded());
         return node;
     }
 
@@ -141,13 +141,13 @@ public final class MetadataWiring {
                         Liveness.cpuTimeOfThisThread(),
                         () -> open(mirror)));
         liveness.watchMetadata(node);
-        rights.follow(node);
-        LeaderForward forward = new LeaderForward(node, config.nodeId(), peers);
+        permissions.follow(node);
+        LeaderForwarder forward = new LeaderForwarder(node, config.nodeId(), peers);
         leader = forward;
         node.addListener((delta, image) -> configurations.set(image.configs()));
-        listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, rights.rights()));
+        listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, permissions.permissions()));
         if (quorum.isController()) {
-            opened.add("controller registration", registering(node)).tell();
+            opened.add("controller registration", registering(node)).register();
             if (config.kafka().getBoolean(FreshetKeys.BROKER_SESSION_REVOCATION_ENABLE)) {
                 SocketProbes probes = new SocketProbes(
                         config.kafka().interBrokerListenerName().value());
@@ -167,14 +167,14 @@ public final class MetadataWiring {
         return opened.add("controller listener", ControllerListener.bind(config, securities, runtime));
     }
 
-    private ControllerRegistering registering(QuorumNode node) {
+    private ControllerRegistrar registering(QuorumNode node) {
         List<Endpoint> endpoints = config.advertisedControllerListeners().stream()
                 .map(listener -> new Endpoint(
                         listener.listener(), listener.securityProtocol().name, listener.host(), listener.port()))
                 .toList();
         ControllerSpec spec = new ControllerSpec(
                 config.nodeId(), incarnation(runtime.randomness()), endpoints, FreshetVersion.SUPPORTED);
-        return new ControllerRegistering(node.controller(), spec, runtime.scheduler());
+        return new ControllerRegistrar(node.controller(), spec, runtime.scheduler());
     }
 
     /** Whether this node has no way to others. */
@@ -182,7 +182,7 @@ public final class MetadataWiring {
         return quorum.isController() && quorum.listeners().isEmpty();
     }
 
-    /** What the quorum's leader says of it, once the node is launched. */
+    /** The leader's description of the quorum, once the node is launched. */
     CompletableFuture<DescribeQuorumResponseData> describeQuorum() {
         return Objects.requireNonNull(leader, "the metadata node is not started")
                 .describe();
@@ -202,8 +202,8 @@ public final class MetadataWiring {
                 quorum.listenerName(), controllers(), config.nodeId(), quorum.logOverrides(), runtime.clock());
         Map<String, InetSocketAddress> own = new HashMap<>();
         config.advertisedControllerListeners()
-                .forEach(
-                        told -> own.put(told.listener(), InetSocketAddress.createUnresolved(told.host(), told.port())));
+                .forEach(reported -> own.put(
+                        reported.listener(), InetSocketAddress.createUnresolved(reported.host(), reported.port())));
         QuorumLink link = new QuorumLink(quorum.bootstrapServers(), channel, Optional.of(commands()), own);
         if (quorum.isController()) {
             return MetadataNodes.start(settings, link, mirror, runtime.clock(), runtime.randomness(), runtime.meters());
@@ -243,8 +243,7 @@ public final class MetadataWiring {
     private MetadataNodeConfig settings() {
         ConfigChangeValidation validation = ConfigChangeValidation.of(config.kafka());
         Map<String, Object> staticConfig = new HashMap<>();
-        Set<String> given =
-                config.kafka().originals().keySet(); // creators of topics are told which values are defaults
+        Set<String> given = config.kafka().originals().keySet(); // topic creation reports which values are defaults
         config.kafka().nonInternalValues().forEach((key, value) -> {
             if (value != null && given.contains(key)) {
                 staticConfig.put(key, value);
@@ -265,7 +264,7 @@ public final class MetadataWiring {
                 config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG));
     }
 
-    /** Registers this process as the broker and waits until its image says so. */
+    /** Registers this process as the broker and waits until its image contains the registration. */
     RegisteredBroker register(QuorumNode node, Map<String, Integer> boundPorts, WalLanes lanes) {
         List<Endpoint> endpoints = config.advertisedListeners(boundPorts).stream()
                 .map(endpoint -> new Endpoint(

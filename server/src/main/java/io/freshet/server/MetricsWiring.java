@@ -6,7 +6,7 @@ import io.freshet.broker.config.PeerListener;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.metrics.GroupSeries;
-import io.freshet.broker.metrics.MetricsPages;
+import io.freshet.broker.metrics.MetricsEndpoints;
 import io.freshet.broker.metrics.PartitionSeries;
 import io.freshet.broker.metrics.TelemetrySeries;
 import io.freshet.broker.metrics.TopicSeries;
@@ -15,38 +15,38 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.storage.StreamStorage;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 
-/** Adds to the pages of metrics what a broker knows of topics, partitions and groups. */
-record MetricsWiring(ServerConfig config, Runtime runtime) {
-    private static final int QUESTIONS_IN_FLIGHT = 16;
+/** Adds a broker's topic, partition and group series to the metrics endpoints. */
+record MetricsWiring(ServerConfig config, NodeRuntime runtime) {
+    private static final int REQUESTS_IN_FLIGHT = 16;
     private static final int WAITING = 1024;
 
     /** @return how far the groups that this broker coordinates are behind */
     GroupLags start(
-            MetricsPages pages,
+            MetricsEndpoints endpoints,
             MetadataNode metadata,
             KafkaWiring kafka,
             Partitions partitions,
             StreamStorage streams,
             OpenedParts opened) {
-        pages.add(new TopicSeries(kafka.traffic()));
-        pages.add(new TelemetrySeries(kafka.clientPushes()));
-        pages.add(new PartitionSeries(
+        endpoints.add(new TopicSeries(kafka.traffic()));
+        endpoints.add(new TelemetrySeries(kafka.clientPushes()));
+        endpoints.add(new PartitionSeries(
                 config.nodeId(),
                 metadata,
                 partitions::open,
                 () -> streams.failedLanes().size()));
         PeerListener listener = config.brokerPeers();
-        LatePeers peers = opened.add(
+        LazyPeerConnections peers = opened.add(
                 "broker query client",
-                new LatePeers(() -> PeerRequests.open(
+                new LazyPeerConnections(() -> PeerRequests.open(
                         PeerConnections.to(listener, runtime.security()),
                         "lag-of-groups-" + config.nodeId(),
-                        QUESTIONS_IN_FLIGHT,
+                        REQUESTS_IN_FLIGHT,
                         runtime.clock())));
         ExecutorService thread = Threads.pool("freshet-group-lag", 1, WAITING);
         opened.add("group lag thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
@@ -61,7 +61,7 @@ record MetricsWiring(ServerConfig config, Runtime runtime) {
                         topic -> kafka.configOf(topic).compact,
                         thread),
                 runtime.clock());
-        pages.add(new GroupSeries(lags, metadata.clusterId()), lags::ask);
+        endpoints.add(new GroupSeries(lags, metadata.clusterId()), lags::query);
         return lags;
     }
 }

@@ -11,7 +11,7 @@ import io.freshet.protocol.KafkaServers;
 import io.freshet.protocol.Listener;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.protocol.ReservedPorts;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The Kafka listeners of a broker. Their ports are reserved for the registration, and opened when the broker can serve. */
-record NetworkWiring(ServerConfig config, Runtime runtime) {
+record NetworkWiring(ServerConfig config, NodeRuntime runtime) {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkWiring.class);
 
     ReservedPorts reservePorts(ListenerSecurities securities) {

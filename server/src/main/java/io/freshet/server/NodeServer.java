@@ -12,7 +12,7 @@ public interface NodeServer extends AutoCloseable {
     Duration CLOSE_TIMEOUT = Duration.ofSeconds(25);
 
     /**
-     * Starts what {@code process.roles} says.
+     * Starts the roles in {@code process.roles}.
      *
      * @throws FreshetException as {@link BrokerServer#start(ServerConfig)} and {@link ControllerServer#start}
      */
@@ -20,7 +20,7 @@ public interface NodeServer extends AutoCloseable {
         return config.quorum().isBroker() ? BrokerServer.start(config) : ControllerServer.start(config);
     }
 
-    /** Topics, brokers, users and rights as this node knows them now. */
+    /** This node's current view of topics, brokers, users and ACLs. */
     MetadataImage image();
 
     /** One line for logs. */
@@ -32,7 +32,7 @@ public interface NodeServer extends AutoCloseable {
      */
     CompletableFuture<FreshetException> failure();
 
-    /** After {@link #failure()}: whether the same node may be started anew in this process, since nobody has taken its place. */
+    /** After {@link #failure()}, returns whether the node may be restarted in this process because no other process has replaced it. */
     default boolean mayRejoin() {
         return false;
     }

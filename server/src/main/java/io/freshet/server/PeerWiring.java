@@ -7,12 +7,12 @@ import io.freshet.broker.config.PeerListener;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.peers.PeerHealth;
+import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -20,16 +20,16 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /** Connects the console and the features to the other brokers, and watches those connections. */
-record PeerWiring(ServerConfig config, Runtime runtime, MetadataNode metadata) {
-    private static final int MAX_QUESTIONS_IN_FLIGHT = 16;
+record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadata) {
+    private static final int MAX_REQUESTS_IN_FLIGHT = 16;
 
-    /** @param questions serves the questions that this broker asks itself */
-    FeatureContext.Cluster open(QuestionRouter questions, OpenedParts opened) {
+    /** @param peerRequests handles the requests that this broker sends to itself */
+    FeatureContext.Cluster open(PeerRequestRouter peerRequests, OpenedParts opened) {
         PeerListener listener = config.brokerPeers();
         Peers peers = opened.add(
                 "connections to other brokers",
                 new Peers(
-                        new Peers.Self(config.nodeId(), listener.name(), questions::answer),
+                        new Peers.Self(config.nodeId(), listener.name(), peerRequests::handle),
                         metadata,
                         runtime.scheduler(),
                         () -> connect("console")));
@@ -40,7 +40,7 @@ record PeerWiring(ServerConfig config, Runtime runtime, MetadataNode metadata) {
         return PeerRequests.openUnlisted(
                 PeerConnections.to(config.brokerPeers(), runtime.security()),
                 purpose + "-" + config.nodeId(),
-                MAX_QUESTIONS_IN_FLIGHT,
+                MAX_REQUESTS_IN_FLIGHT,
                 runtime.clock());
     }
 
@@ -48,7 +48,7 @@ record PeerWiring(ServerConfig config, Runtime runtime, MetadataNode metadata) {
     PeerHealth watch(FeatureContext context, OpenedParts opened) {
         PeerListener listener = config.brokerPeers();
         boolean probesItself = listener.protocol() != SecurityProtocol.PLAINTEXT;
-        context.endpoints().questions().add(Peers.PROBE, question -> CompletableFuture.completedFuture(true));
+        context.endpoints().peerRequests().add(Peers.PROBE, request -> CompletableFuture.completedFuture(true));
         PeerHealth health = new PeerHealth(
                 listener.name(),
                 () -> metadata.image().cluster().brokers().values().stream()

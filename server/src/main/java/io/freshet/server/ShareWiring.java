@@ -2,7 +2,7 @@
 package io.freshet.server;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.config.PeerListener;
 import io.freshet.broker.config.ServerConfig;
@@ -10,7 +10,7 @@ import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.group.GroupCoordination;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
-import io.freshet.broker.share.OnDemand;
+import io.freshet.broker.share.Lazy;
 import io.freshet.broker.share.PartitionEnds;
 import io.freshet.broker.share.ShareApis;
 import io.freshet.broker.share.ShareCoordination;
@@ -21,7 +21,7 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.log.PeerSockets;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import kafka.server.share.ShareCoordinatorMetadataCacheHelperImpl;
@@ -50,20 +50,20 @@ final class ShareWiring {
     private static final int REQUESTS_IN_FLIGHT = 1;
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final CoordinatorParts parts;
     private final KRaftMetadataCache cache;
     private final OpenedParts opened;
     private final PeerListener listener;
     private final GroupConfigManager groupConfigs;
     private final ExecutorService executor;
-    private final OnDemand<Timer> timer;
+    private final Lazy<Timer> timer;
     private final ShareCoordination coordination;
     private final StatePersister persister;
 
     ShareWiring(
             ServerConfig config,
-            Runtime runtime,
+            NodeRuntime runtime,
             CoordinatorParts parts,
             KRaftMetadataCache cache,
             OpenedParts opened) {
@@ -77,7 +77,7 @@ final class ShareWiring {
         int threads = Math.max(2, java.lang.Runtime.getRuntime().availableProcessors());
         this.executor = Threads.pool("share-groups", threads, QUEUE);
         opened.add("share group threads", () -> Threads.stop(executor, STOP_TIMEOUT));
-        this.timer = opened.add("share group timer", new OnDemand<>(this::newTimer, ShareWiring::close));
+        this.timer = opened.add("share group timer", new Lazy<>(this::newTimer, ShareWiring::close));
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
         this.persister = opened.add(
                 "share group state persister", new StatePersister(this::newPersister, coordination, executor));
@@ -102,7 +102,7 @@ final class ShareWiring {
     }
 
     /** Serves share consumers from now on. */
-    void start(ApiRouter router, LedPartitions<PartitionQueries> led, Rights rights) {
+    void start(ApiRouter router, LedPartitions<PartitionQueries> led, Permissions permissions) {
         ShareParts shares = new ShareParts(
                 parts.nodeId(),
                 parts.config(),
@@ -114,7 +114,7 @@ final class ShareWiring {
                         client("share-dead-letters"), coordinators(), parts.time(), timer.get(), metrics, reader),
                 executor,
                 found -> Waiting.on("the timestamp lookup of a share group's start offset", SEARCH_TIMEOUT, found),
-                rights,
+                permissions,
                 parts.time());
         opened.add("share consumers", ShareApis.register(router, shares, coordination));
     }

@@ -16,7 +16,7 @@ import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
 import io.freshet.objectstore.WalStorePool;
 import io.freshet.server.admission.OwnerObject;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamMetadata;
@@ -26,7 +26,7 @@ import io.freshet.storage.cache.BlockCacheConfig;
 import io.freshet.storage.cache.DiskTier;
 import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.cache.LocalTierFile;
-import io.freshet.storage.read.CatchUpPace;
+import io.freshet.storage.read.CatchUpThrottle;
 import io.freshet.storage.read.ObjectSegmentReader;
 import io.freshet.wal.s3.SealedWals;
 import io.micrometer.core.instrument.Timer;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the object store and the streams as the configuration says. */
+/** Opens the configured object store and the streams. */
 public final class StorageWiring {
     private static final Logger LOG = LoggerFactory.getLogger(StorageWiring.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(60);
@@ -55,9 +55,9 @@ public final class StorageWiring {
     private static final int UPLOAD_QUEUE = 1024;
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
 
-    StorageWiring(ServerConfig config, Runtime runtime) {
+    StorageWiring(ServerConfig config, NodeRuntime runtime) {
         this.config = config;
         this.runtime = runtime;
     }
@@ -74,9 +74,9 @@ public final class StorageWiring {
                     PROBE_TIMEOUT,
                     StoreProbe.checkListing(store, runtime.scheduler(), runtime.randomness()));
             OwnerObject owner = OwnerObject.read(store);
-            boolean isOurs = owner.said().isPresent()
+            boolean isOurs = owner.stored().isPresent()
                     && MetadataFormat.isFormatted(config.metadataDirectory())
-                    && owner.said().get().clusterId().equals(MetadataFormat.clusterId(config.metadataDirectory()));
+                    && owner.stored().get().clusterId().equals(MetadataFormat.clusterId(config.metadataDirectory()));
             if (isOurs) {
                 prove(store);
             } else {
@@ -128,10 +128,10 @@ public final class StorageWiring {
     }
 
     /**
-     * A store that nothing was written into but the traces of a check.
+     * A store to which only a check has written so far.
      *
-     * @param owner whose it said it was when it was opened
-     * @param isProven whether it is known to keep its promises
+     * @param owner its recorded owner when it was opened
+     * @param isProven whether it is known to provide the required guarantees
      */
     public record OpenedStore(FencingStore store, OwnerObject owner, boolean isProven) implements AutoCloseable {
         @Override
@@ -154,9 +154,9 @@ public final class StorageWiring {
         opened.add("cache growth thread", () -> Threads.stop(cacheGrowth, Duration.ofSeconds(5)));
         BlockCache blocks =
                 new BlockCache(cacheConfig, store, openDiskTier(cacheConfig, opened), cacheGrowth, runtime.meters());
-        CatchUpPace pace = opened.add(
+        CatchUpThrottle pace = opened.add(
                 "catch-up pace",
-                new CatchUpPace(
+                new CatchUpThrottle(
                         runtime.clock(),
                         runtime.scheduler(),
                         List.of(() -> seen("freshet.network.produce"), () -> seen("freshet.network.loop.delay")),
@@ -187,10 +187,10 @@ public final class StorageWiring {
     }
 
     /** What the front end has counted in one of its histograms. */
-    private CatchUpPace.TailRequests seen(String name) {
+    private CatchUpThrottle.TailRequests seen(String name) {
         Timer timer = runtime.meters().find(name).timer();
         if (timer == null) {
-            return CatchUpPace.TailRequests.NONE;
+            return CatchUpThrottle.TailRequests.NONE;
         }
         HistogramSnapshot seen = timer.takeSnapshot();
         CountAtBucket[] buckets = seen.histogramCounts();
@@ -198,7 +198,7 @@ public final class StorageWiring {
         for (int i = 0; i < counts.length; i++) {
             counts[i] = buckets[i].count();
         }
-        return new CatchUpPace.TailRequests(seen.count(), counts);
+        return new CatchUpThrottle.TailRequests(seen.count(), counts);
     }
 
     /** The cache on a local disk; null if there is none, also if its file cannot be used: it only saves requests. */

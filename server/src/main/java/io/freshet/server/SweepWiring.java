@@ -6,7 +6,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.reclaim.SweepParts;
@@ -14,7 +14,7 @@ import io.freshet.storage.reclaim.WalSweeper;
 import io.freshet.wal.s3.WalStores;
 
 /** Starts the sweepers of WAL slots. */
-record SweepWiring(ServerConfig config, Runtime runtime) {
+record SweepWiring(ServerConfig config, NodeRuntime runtime) {
     void start(WalStores stores, MetadataNode metadata, OpenedParts opened) {
         ObjectStore store = stores.main();
         var kafka = config.kafka();

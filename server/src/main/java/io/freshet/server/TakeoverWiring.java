@@ -10,7 +10,7 @@ import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumWalRegistry;
 import io.freshet.server.quorum.QuorumWals;
 import io.freshet.server.wal.BlockTakeover;
@@ -43,7 +43,8 @@ final class TakeoverWiring {
     private final SlotFormat format;
     private final S3WalServices services;
 
-    TakeoverWiring(ServerConfig config, Runtime runtime, WalStores stores, MetadataNode metadata, OpenedParts opened) {
+    TakeoverWiring(
+            ServerConfig config, NodeRuntime runtime, WalStores stores, MetadataNode metadata, OpenedParts opened) {
         this.config = config;
         this.store = stores.main();
         this.stores = stores;
@@ -72,7 +73,7 @@ final class TakeoverWiring {
                 new WalSealer(WalSealer.Config.of(config.nodeId()), wals, wals, stores, registry, format, services));
         metadata.addListener((delta, image) -> {
             if (delta.clusterDelta() != null) {
-                sealer.look();
+                sealer.check();
             }
         });
         if (config.walPathOf(config.nodeId()).isPresent()) {

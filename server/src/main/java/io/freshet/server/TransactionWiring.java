@@ -19,13 +19,13 @@ import io.freshet.broker.transaction.TransactionReconciler;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.ProducerIdSpaces;
 import io.freshet.metadata.log.PeerRequests;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.kafka.raft.KRaftConfigs;
 
 /** Makes the coordinator of transactions, and connects it with the groups' and with other brokers. */
 final class TransactionWiring {
-    /** Ends of transactions and questions about them that may be under way to one broker. */
+    /** The maximum number of in-flight transaction marker requests and transaction queries per broker. */
     private static final int REQUESTS_IN_FLIGHT = 64;
 
     private final CoordinatorParts parts;
@@ -37,7 +37,7 @@ final class TransactionWiring {
     private final TransactionCoordination coordination;
 
     TransactionWiring(
-            ServerConfig config, Runtime runtime, CoordinatorParts parts, long brokerEpoch, OpenedParts opened) {
+            ServerConfig config, NodeRuntime runtime, CoordinatorParts parts, long brokerEpoch, OpenedParts opened) {
         this.parts = parts;
         this.meters = runtime.meters();
         this.sessionTimeoutMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
@@ -56,7 +56,7 @@ final class TransactionWiring {
         this.coordination = opened.add("transactions", new TransactionCoordination(parts, producerIds));
     }
 
-    /** Answers partitions that are to take the first records of a transaction. */
+    /** The verifier that partitions call before accepting the first records of a transaction. */
     TransactionVerifier verifier() {
         return new CoordinatorCalls(parts.nodeId(), listener, parts.metadata(), coordination, peers::send);
     }

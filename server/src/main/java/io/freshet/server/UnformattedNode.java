@@ -11,7 +11,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.http.HealthSource;
 import io.freshet.metadata.log.PeerRequests;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ public final class UnformattedNode implements AutoCloseable {
     private final OpenedParts opened = new OpenedParts();
     private final Health health = new Health();
     private final Map<Node, CompletableFuture<Optional<Quorum>>> inFlight = new HashMap<>();
-    private @Nullable Runtime runtime;
+    private @Nullable NodeRuntime runtime;
     private @Nullable PeerRequests peers;
     private boolean servesHttp;
 
@@ -124,11 +124,11 @@ public final class UnformattedNode implements AutoCloseable {
         return peers;
     }
 
-    private Runtime runtime() {
+    private NodeRuntime runtime() {
         if (runtime == null) {
             PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             opened.add("metrics", meters::close);
-            runtime = new Runtime(
+            runtime = new NodeRuntime(
                     Clock.system(),
                     opened.add("scheduler", Threads.scheduler("freshet-scheduler")),
                     Randomness.secure(),

@@ -13,7 +13,7 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.WalDevices;
 import io.freshet.storage.StorageParts;
@@ -55,12 +55,12 @@ public final class WalWiring {
 
     private final ServerConfig config;
     private final WalSettings settings;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final WalDevices devices;
     private final Map<String, S3Wal> slotWals = new ConcurrentHashMap<>();
     private volatile @Nullable BlockWal blockWal;
 
-    WalWiring(ServerConfig config, Runtime runtime, WalDevices devices) {
+    WalWiring(ServerConfig config, NodeRuntime runtime, WalDevices devices) {
         this.config = config;
         this.settings = config.wal();
         this.runtime = runtime;
@@ -215,7 +215,7 @@ public final class WalWiring {
             throw new IllegalStateException("Cannot reopen the block WAL before it has been opened");
         }
         BlockWal renewed =
-                BlockWal.openAnew(blockConfig(brokerEpoch), devices.reopen(config.walPath()), failed, blockServices());
+                BlockWal.reopen(blockConfig(brokerEpoch), devices.reopen(config.walPath()), failed, blockServices());
         blockWal = renewed;
         return renewed;
     }

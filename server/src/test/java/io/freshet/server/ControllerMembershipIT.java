@@ -171,7 +171,7 @@ class ControllerMembershipIT {
             Path first = controllers
                     .directory(id)
                     .resolve("__cluster_metadata-0/00000000000000000000-0000000000.checkpoint");
-            await().atMost(Controllers.PATIENCE).until(() -> !Files.exists(first));
+            await().atMost(Controllers.TIMEOUT).until(() -> !Files.exists(first));
         }
         controllers.start(follower);
         controllers.awaitEverywhere(done);
@@ -209,10 +209,10 @@ class ControllerMembershipIT {
         return quorum.voters().stream().map(QuorumInfo.ReplicaState::replicaId).collect(Collectors.toSet());
     }
 
-    /** Asked again until it is done: a voter that has not caught up, or a leader that is new, refuses for a while. */
+    /** Retries until it succeeds, because the request is rejected while the voter is catching up or the leader is new. */
     private void add(int id) {
         Voter voter = controllers.place(id);
-        await().atMost(Controllers.PATIENCE).until(() -> {
+        await().atMost(Controllers.TIMEOUT).until(() -> {
             try (Admin admin = admin(controllers.leader())) {
                 admin.addRaftVoter(
                                 id,
@@ -228,7 +228,7 @@ class ControllerMembershipIT {
     }
 
     private void remove(int id) {
-        await().atMost(Controllers.PATIENCE).until(() -> {
+        await().atMost(Controllers.TIMEOUT).until(() -> {
             try (Admin admin = admin(controllers.leader())) {
                 admin.removeRaftVoter(id, controllers.place(id).directoryId())
                         .all()

@@ -78,21 +78,21 @@ class ControllerQuorumIT {
     }
 
     @Test
-    void aNodeAloneAnswersThatThereIsNoLeader() {
+    void aNodeAloneRespondsThatThereIsNoLeader() {
         start(3);
         commit(1, 3);
         int survivor = controllers.leader();
         for (int id : controllers.ids()) {
-            await().atMost(Controllers.PATIENCE)
+            await().atMost(Controllers.TIMEOUT)
                     .until(() -> controllers.health(id).notReadyReasons().isEmpty());
         }
         controllers.ids().stream().filter(id -> id != survivor).forEach(controllers::stop);
-        await().atMost(Controllers.PATIENCE)
+        await().atMost(Controllers.TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(controllers.change(survivor, 4)).failsWithin(java.time.Duration.ofSeconds(30)));
         assertThat(controllers.node(survivor).fault()).isNotDone();
         controllers.clock.jump(5_000);
-        await().atMost(Controllers.PATIENCE)
+        await().atMost(Controllers.TIMEOUT)
                 .until(() -> controllers.health(survivor).notReadyReasons().contains(QuorumWatch.NO_LEADER));
         assertThat(controllers.health(survivor).isLive()).isTrue();
     }
@@ -135,7 +135,7 @@ class ControllerQuorumIT {
     }
 
     private void awaitReady(int id) {
-        await().atMost(Controllers.PATIENCE)
+        await().atMost(Controllers.TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .untilAsserted(() ->
                         assertThat(controllers.health(id).notReadyReasons()).isEmpty());
@@ -162,7 +162,7 @@ class ControllerQuorumIT {
     }
 
     private static void awaitHas(ObservingBroker observer, Set<Integer> done) {
-        await().atMost(Controllers.PATIENCE)
+        await().atMost(Controllers.TIMEOUT)
                 .until(() -> Controllers.changes(observer.node).containsAll(done));
     }
 

@@ -40,7 +40,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Controllers without a broker on ports of this machine, each with a directory of its own. Used by one thread. */
 final class Controllers implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final String clusterId = Uuid.randomUuid().toString();
     private final Path directory;
@@ -159,7 +159,7 @@ final class Controllers implements AutoCloseable {
 
     /** The node that leads, once one does. */
     int leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(this::leaderNow, Optional::isPresent)
                 .orElseThrow();
     }
@@ -174,9 +174,9 @@ final class Controllers implements AutoCloseable {
                 .anyMatch(partition -> partition.errorCode() == 0 && partition.leaderId() == id);
     }
 
-    /** Commits change number {@code number}, trying the leaders of the moment until one says that it is done. */
+    /** Commits change number {@code number}, retrying with the current leader until one acknowledges it. */
     void commit(int number) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(() -> assertThat(tryCommit(number)).isEqualTo("done"));
     }
@@ -221,7 +221,7 @@ final class Controllers implements AutoCloseable {
     /** Waits until every running node has applied all of {@code expected}. */
     void awaitEverywhere(Set<Integer> expected) {
         for (int id : ids()) {
-            await("node " + id).atMost(PATIENCE).until(() -> changes(id).containsAll(expected));
+            await("node " + id).atMost(TIMEOUT).until(() -> changes(id).containsAll(expected));
         }
     }
 
@@ -244,7 +244,7 @@ final class Controllers implements AutoCloseable {
         closing.forEach(Thread::start);
         // The last leader waits five seconds for a successor that cannot be elected; advancing the clock ends that
         // wait.
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
             clock.jump(2_000);
             return closing.stream().noneMatch(Thread::isAlive);
         });

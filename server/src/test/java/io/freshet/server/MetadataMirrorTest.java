@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.mirror.MirrorMode;
-import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.metadata.mirror.MirrorReader;
 import io.freshet.objectstore.fault.Fault;
 import io.freshet.objectstore.fault.Fault.Effect;
 import io.freshet.objectstore.fault.Fault.Op;
@@ -38,12 +38,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("cluster")
 class MetadataMirrorTest extends MirroredNodes {
-    /** The bucket is cut off in the midst of commands; whatever was answered before must be there after a restore. */
+    /** The bucket is disconnected while commands are in flight. Everything acknowledged before that must survive a restore. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void losesNothingThatWasAnsweredWhenTheDirectoryIsLost(long seed) {
+    void losesNothingThatWasAcknowledgedWhenTheDirectoryIsLost(long seed) {
         Random random = new Random(seed);
-        Set<String> answered = new HashSet<>();
+        Set<String> responded = new HashSet<>();
         Set<String> sent = new HashSet<>();
         for (int life = 0; life < 5; life++) {
             CuttableFaults faults = new CuttableFaults(random.nextLong());
@@ -51,9 +51,9 @@ class MetadataMirrorTest extends MirroredNodes {
             Node node = cluster.start(directory("life" + life), MirrorMode.SYNC, faults, 4);
             try (node) {
                 faults.begin();
-                assertThat(node.topics()).as("seed %d, life %d", seed, life).containsAll(answered);
+                assertThat(node.topics()).as("seed %d, life %d", seed, life).containsAll(responded);
                 assertThat(sent).as("seed %d, life %d", seed, life).containsAll(node.topics());
-                answered.addAll(node.topics());
+                responded.addAll(node.topics());
                 int count = 1 + random.nextInt(30);
                 for (int i = 0; i < count; i++) {
                     String name = "t" + life + "-" + i;
@@ -66,16 +66,16 @@ class MetadataMirrorTest extends MirroredNodes {
                 faults.cut();
                 running.forEach((name, future) -> {
                     if (future.isDone() && !future.isCompletedExceptionally()) {
-                        answered.add(name);
+                        responded.add(name);
                     }
                 });
             }
         }
-        assertThat(answered).isNotEmpty();
+        assertThat(responded).isNotEmpty();
     }
 
     @Test
-    void goesOnThroughLostRequestsAndAnswers() {
+    void goesOnThroughLostRequestsAndResponses() {
         CuttableFaults faults = new CuttableFaults(7);
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("before");
@@ -93,7 +93,7 @@ class MetadataMirrorTest extends MirroredNodes {
     }
 
     @Test
-    void putsNothingWhileIdleAndOnePieceForManyCommands() {
+    void putsNothingWhileIdleAndOneSegmentForManyCommands() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("first");
             int before = cluster.keys("/log/").size();
@@ -110,18 +110,18 @@ class MetadataMirrorTest extends MirroredNodes {
     void showsNothingThatIsNotInTheBucket() {
         ScriptedFaults faults = new ScriptedFaults();
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, faults)) {
-            List<Set<String>> told = new ArrayList<>();
+            List<Set<String>> reported = new ArrayList<>();
             node.quorum()
-                    .addListener((delta, image) ->
-                            told.add(Set.copyOf(image.topics().topicsByName().keySet())));
+                    .addListener((delta, image) -> reported.add(
+                            Set.copyOf(image.topics().topicsByName().keySet())));
             node.topic("there");
             faults.always(Op.CREATE, Fault.of(Effect.LOST_REQUEST));
             CompletableFuture<CreateTopicsResponseData> waiting = node.createTopic("waiting");
             await().until(() -> node.quorum().controller().reserveObjectIds(1).isCompletedExceptionally());
-            refused(node::reserveId, ErrorKind.UNAVAILABLE, "has not accepted meta/");
+            rejected(node::reserveId, ErrorKind.UNAVAILABLE, "has not accepted meta/");
             assertThat(waiting).isNotDone();
             assertThat(node.topics()).containsExactly("there");
-            assertThat(told.get(told.size() - 1)).containsExactly("there");
+            assertThat(reported.get(reported.size() - 1)).containsExactly("there");
 
             faults.heal();
             MirroredCluster.get(waiting);
@@ -136,16 +136,16 @@ class MetadataMirrorTest extends MirroredNodes {
             old.topic("shared");
             try (Node owner = cluster.start(directory("b"), MirrorMode.SYNC, Faults.none())) {
                 assertThat(owner.topics()).containsExactly("shared");
-                refused(() -> old.topic("lost"), ErrorKind.INDETERMINATE, "");
+                rejected(() -> old.topic("lost"), ErrorKind.INDETERMINATE, "");
                 FreshetException reason =
                         (FreshetException) old.quorum().fault().join();
                 assertThat(reason.kind()).isEqualTo(ErrorKind.FENCED);
                 assertThat(reason).hasMessageContaining("Another process has taken over");
-                refused(() -> old.topic("later"), ErrorKind.UNAVAILABLE, "");
+                rejected(() -> old.topic("later"), ErrorKind.UNAVAILABLE, "");
                 owner.topic("kept");
             }
         }
-        refused(
+        rejected(
                 () -> cluster.start(directory("a"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
                 "last written by a process with a directory other than");
@@ -161,8 +161,9 @@ class MetadataMirrorTest extends MirroredNodes {
         try (Node old = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             old.heartbeat().join();
             try (Node owner = cluster.start(directory("b"), MirrorMode.SYNC, Faults.none())) {
-                await().until(() ->
-                        old.heartbeat().handle((answer, error) -> error != null).join());
+                await().until(() -> old.heartbeat()
+                        .handle((response, error) -> error != null)
+                        .join());
                 FreshetException reason =
                         (FreshetException) old.quorum().fault().join();
                 assertThat(reason.kind()).isEqualTo(ErrorKind.FENCED);
@@ -172,7 +173,7 @@ class MetadataMirrorTest extends MirroredNodes {
         }
     }
 
-    /** Who may be superseded cannot know it while the bucket does not answer. */
+    /** A process cannot know whether it was superseded while the bucket does not respond. */
     @Test
     void prolongsNoLeaseWhileTheBucketIsSilent() {
         cluster.sessionTimeoutMs = 10_000;
@@ -181,7 +182,7 @@ class MetadataMirrorTest extends MirroredNodes {
             faults.always(Op.STAT, Fault.of(Effect.LOST_REQUEST));
             await().until(() -> node.heartbeat()
                     .orTimeout(100, TimeUnit.MILLISECONDS)
-                    .handle((answer, error) -> error != null)
+                    .handle((response, error) -> error != null)
                     .join());
             faults.heal();
             node.heartbeat().join();
@@ -189,7 +190,7 @@ class MetadataMirrorTest extends MirroredNodes {
         }
     }
 
-    /** The new owner has replaced its pieces by snapshots meanwhile. */
+    /** The new owner has meanwhile replaced its mirror segments with snapshots. */
     @Test
     void stopsASupersededProcessHoweverLateItWrites() {
         try (Node old = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none());
@@ -198,15 +199,15 @@ class MetadataMirrorTest extends MirroredNodes {
                 owner.topic("t" + i);
             }
             await().untilAsserted(() -> {
-                owner.reserveId(); // pieces go when a later one relies on the snapshot
+                owner.reserveId(); // segments are deleted when a later one relies on the snapshot
                 assertThat(cluster.keys("/log/")).as("after snapshots").hasSizeLessThan(20);
             });
-            refused(() -> old.topic("lost"), ErrorKind.INDETERMINATE, "");
+            rejected(() -> old.topic("lost"), ErrorKind.INDETERMINATE, "");
         }
     }
 
     @Test
-    void replacesPiecesBySnapshots() {
+    void replacesSegmentsBySnapshots() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none(), 5)) {
             long stream =
                     node.quorum().manifests().streamId(node.topic("busy"), 0).orElseThrow();
@@ -219,7 +220,7 @@ class MetadataMirrorTest extends MirroredNodes {
                 assertThat(cluster.keys("/snapshot/")).hasSizeBetween(1, 2);
             });
             Set<String> names = new HashSet<>();
-            MirrorReading.forEachRecord(
+            MirrorReader.forEachRecord(
                     cluster.store(Faults.none()), node.quorum().clusterId(), entry -> {
                         if (entry.message() instanceof TopicRecord topic) {
                             names.add(topic.name());
@@ -244,7 +245,7 @@ class MetadataMirrorTest extends MirroredNodes {
         try (Node node = cluster.start(directory("a"), MirrorMode.ASYNC, faults)) {
             faults.always(Op.CREATE, Fault.of(Effect.LOST_REQUEST));
             for (int i = 0; i < 20; i++) {
-                node.topic("t" + i); // nobody waits for the bucket
+                node.topic("t" + i); // does not wait for the bucket
             }
             faults.heal();
             MirroredCluster.get(node.quorum().flushMirror());
@@ -292,7 +293,7 @@ class MetadataMirrorTest extends MirroredNodes {
         }
     }
 
-    /** Loses requests and answers of writes at random until it is cut; then nothing reaches the bucket any more. */
+    /** Randomly drops write requests and responses until it is cut; after that nothing reaches the bucket. */
     private static final class CuttableFaults implements Faults {
         private final Random random;
         private boolean isBegun;
@@ -319,7 +320,7 @@ class MetadataMirrorTest extends MirroredNodes {
                 return Fault.NONE;
             }
             return switch (random.nextInt(6)) {
-                case 0 -> Fault.of(Effect.LOST_ANSWER);
+                case 0 -> Fault.of(Effect.LOST_RESPONSE);
                 case 1 -> Fault.of(Effect.LOST_REQUEST);
                 case 2 -> Fault.of(Effect.SLOW_DOWN);
                 default -> Fault.NONE;

@@ -76,7 +76,7 @@ class MirrorRestoreTest extends MirroredNodes {
         }
     }
 
-    /** Two processes start on copies of one directory at once: one piece wins, the other process ends. */
+    /** Two processes start concurrently on copies of one directory. One's mirror segment wins, and the other process stops. */
     @Test
     void letsOneOfTwoCopiesOfADirectoryLive() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
@@ -85,7 +85,7 @@ class MirrorRestoreTest extends MirroredNodes {
         MirroredCluster.copy(directory("a"), directory("b"));
         try (Node first = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             first.topic("first");
-            refused(
+            rejected(
                     () -> cluster.start(directory("b"), MirrorMode.SYNC, Faults.none()),
                     ErrorKind.FENCED,
                     "a directory other than");
@@ -94,20 +94,20 @@ class MirrorRestoreTest extends MirroredNodes {
     }
 
     @Test
-    void refusesAnOldCopyOfTheDirectory() {
+    void rejectsAnOldCopyOfTheDirectory() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("old");
             MirroredCluster.copy(directory("a"), directory("backup"));
             node.topic("new");
         }
-        refused(
+        rejected(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
                 "the directory is a stale copy");
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("newer");
         }
-        refused(
+        rejected(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
                 "Move it aside|move ");
@@ -119,8 +119,8 @@ class MirrorRestoreTest extends MirroredNodes {
             node.topic("one");
             node.topic("two");
         }
-        List<String> pieces = cluster.keys("/log/");
-        String last = pieces.get(pieces.size() - 1);
+        List<String> segments = cluster.keys("/log/");
+        String last = segments.get(segments.size() - 1);
         byte[] late = cluster.bytes(last);
         cluster.delete(last);
         Faults landing = (op, key) -> {
@@ -139,25 +139,25 @@ class MirrorRestoreTest extends MirroredNodes {
     }
 
     @Test
-    void namesADamagedOrMissingPiece() {
+    void namesADamagedOrMissingSegment() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             for (int i = 0; i < 5; i++) {
                 node.topic("t" + i);
             }
         }
-        List<String> pieces = cluster.keys("/log/");
-        String damaged = pieces.get(2);
+        List<String> segments = cluster.keys("/log/");
+        String damaged = segments.get(2);
         byte[] good = cluster.bytes(damaged);
         for (int at = 0; at < good.length; at += 7) {
             byte[] bad = good.clone();
             bad[at] ^= 1;
             cluster.overwrite(damaged, bad);
-            refused(() -> cluster.restore(cluster.store(Faults.none()), directory("b")), ErrorKind.CORRUPT, damaged);
+            rejected(() -> cluster.restore(cluster.store(Faults.none()), directory("b")), ErrorKind.CORRUPT, damaged);
         }
         cluster.overwrite(damaged, java.util.Arrays.copyOf(good, good.length - 1));
-        refused(() -> cluster.restore(cluster.store(Faults.none()), directory("b")), ErrorKind.CORRUPT, damaged);
+        rejected(() -> cluster.restore(cluster.store(Faults.none()), directory("b")), ErrorKind.CORRUPT, damaged);
         cluster.delete(damaged);
-        refused(
+        rejected(
                 () -> cluster.restore(cluster.store(Faults.none()), directory("b")),
                 ErrorKind.CORRUPT,
                 "is missing the records from offset");
@@ -168,17 +168,17 @@ class MirrorRestoreTest extends MirroredNodes {
     }
 
     @Test
-    void refusesAnotherClustersBucketAndALogWithoutIdentity() throws Exception {
+    void rejectsAnotherClustersBucketAndALogWithoutIdentity() throws Exception {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("mine");
         }
         MirroredCluster.format(directory("other"), "other-cluster");
-        refused(
+        rejected(
                 () -> cluster.start(directory("other"), MirrorMode.ASYNC, Faults.none()),
                 ErrorKind.INVALID,
                 "Two clusters can share a bucket only with separate prefixes");
         Files.delete(directory("a").resolve("meta.properties"));
-        refused(
+        rejected(
                 () -> cluster.restore(cluster.store(Faults.none()), directory("a")),
                 ErrorKind.INVALID,
                 "no meta.properties");
@@ -198,9 +198,9 @@ class MirrorRestoreTest extends MirroredNodes {
         }
     }
 
-    /** In async mode the state runs ahead of the pieces, so snapshots end in the midst of them. */
+    /** In async mode the state is ahead of the mirror segments, so snapshots end inside them. */
     @Test
-    void restoresFromSnapshotsThatEndInsidePieces() {
+    void restoresFromSnapshotsThatEndInsideSegments() {
         long stream;
         MetadataImage before;
         try (Node node = cluster.start(directory("a"), MirrorMode.ASYNC, Faults.none(), 2)) {
@@ -227,7 +227,7 @@ class MirrorRestoreTest extends MirroredNodes {
         }
     }
 
-    /** A restored snapshot has the records of later pieces behind the rows of the tables: each start must read them. */
+    /** In a restored snapshot, the records of later mirror segments follow the table rows, and each startup must read them. */
     @Test
     void readsARestoredSnapshotToItsEndAtEachStart() {
         MetadataImage before;
@@ -262,7 +262,7 @@ class MirrorRestoreTest extends MirroredNodes {
 
     /** Both go on from the same records, one without the mirror: it is longer, but has others. */
     @Test
-    void refusesADirectoryThatWentItsOwnWay() {
+    void rejectsADirectoryThatWentItsOwnWay() {
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("both");
             MirroredCluster.copy(directory("a"), directory("backup"));
@@ -274,7 +274,7 @@ class MirrorRestoreTest extends MirroredNodes {
                 node.topic("elsewhere" + i);
             }
         }
-        refused(
+        rejected(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
                 "but the metadata directory has a different record");

@@ -14,7 +14,7 @@ import io.freshet.metadata.MetadataNodeConfig;
 import io.freshet.metadata.MetadataNodes;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.mirror.MirrorMode;
-import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.metadata.mirror.MirrorReader;
 import io.freshet.metadata.mirror.MirrorSession;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.metadata.mirror.MirrorStart;
@@ -55,7 +55,7 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 final class MirroredCluster implements AutoCloseable {
     static final int NODE_ID = 1;
 
-    /** Of brokers that nobody sends heartbeats for, unless a test does. */
+    /** The session timeout of brokers, which have no heartbeats unless a test sends them. */
     long sessionTimeoutMs = TimeUnit.HOURS.toMillis(1);
 
     final MemoryDriver bucket = new MemoryDriver("bucket", Clock.system());
@@ -96,7 +96,7 @@ final class MirroredCluster implements AutoCloseable {
         return start(directory, mode, faults, 512);
     }
 
-    Node start(Path directory, MirrorMode mode, Faults faults, int piecesPerSnapshot) {
+    Node start(Path directory, MirrorMode mode, Faults faults, int segmentsPerSnapshot) {
         if (mode == MirrorMode.OFF) {
             return ready(launch(directory, Optional.empty(), 1));
         }
@@ -104,13 +104,13 @@ final class MirroredCluster implements AutoCloseable {
         MirrorSession session;
         if (MetadataFormat.isFormatted(directory)) {
             session = MirrorStart.join(store, directory, Randomness.secure());
-        } else if (MirrorReading.clusterId(store).isPresent()) {
+        } else if (MirrorReader.clusterId(store).isPresent()) {
             session = restore(store, directory);
         } else {
             format(directory, Uuid.randomUuid().toString());
             session = MirrorStart.join(store, directory, Randomness.secure());
         }
-        return ready(launch(directory, Optional.of(settings(mode, session, piecesPerSnapshot))));
+        return ready(launch(directory, Optional.of(settings(mode, session, segmentsPerSnapshot))));
     }
 
     MirrorSession restore(ObjectMirrorStore store, Path directory) {
@@ -121,8 +121,8 @@ final class MirroredCluster implements AutoCloseable {
                 Randomness.secure());
     }
 
-    MirrorSettings settings(MirrorMode mode, MirrorSession session, int piecesPerSnapshot) {
-        return new MirrorSettings(mode, session, scheduler, 20, 300, 50, piecesPerSnapshot, 64 << 20);
+    MirrorSettings settings(MirrorMode mode, MirrorSession session, int segmentsPerSnapshot) {
+        return new MirrorSettings(mode, session, scheduler, 20, 300, 50, segmentsPerSnapshot, 64 << 20);
     }
 
     QuorumNode launch(Path directory, Optional<MirrorSettings> mirror) {
@@ -218,17 +218,17 @@ final class MirroredCluster implements AutoCloseable {
             return quorum.controller().createTopics(request, Set.of(name));
         }
 
-        CompletableFuture<ClusterController.HeartbeatAnswer> heartbeat() {
+        CompletableFuture<ClusterController.HeartbeatResponse> heartbeat() {
             return quorum.controller()
                     .heartbeat(new ClusterController.BrokerHeartbeat(NODE_ID, brokerEpoch, 0, true, false));
         }
 
         Uuid topic(String name) {
-            var made = get(createTopic(name)).topics().find(name);
-            if (made.errorCode() != 0) {
-                throw new IllegalStateException("Not made: " + made);
+            var created = get(createTopic(name)).topics().find(name);
+            if (created.errorCode() != 0) {
+                throw new IllegalStateException("Not made: " + created);
             }
-            return made.topicId();
+            return created.topicId();
         }
 
         /** Sets {@code count} keys, which begin with {@code prefix}. */
@@ -258,15 +258,15 @@ final class MirroredCluster implements AutoCloseable {
             long object = reserveId();
             StreamSegment segment =
                     new StreamSegment(stream, state.endOffset(), state.endOffset() + 10, object, 10, 5, 6);
-            Set<Long> refused = get(quorum.controller()
+            Set<Long> rejected = get(quorum.controller()
                     .commitObject(new ObjectCommit(
                             object,
                             100,
                             NODE_ID,
                             brokerEpoch,
                             List.of(new SegmentCommit(segment, state.leaderEpoch())))));
-            if (!refused.isEmpty()) {
-                throw new IllegalStateException("Refused " + refused);
+            if (!rejected.isEmpty()) {
+                throw new IllegalStateException("Refused " + rejected);
             }
             return object;
         }

@@ -27,7 +27,7 @@ abstract class MirroredNodes {
         return temp.resolve(name);
     }
 
-    static void refused(ThrowingCallable call, ErrorKind kind, String message) {
+    static void rejected(ThrowingCallable call, ErrorKind kind, String message) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(kind))

@@ -54,7 +54,7 @@ class MirroredServerIT {
     }
 
     @Test
-    void refusesToStartANewClusterInABucketOfAnother() {
+    void doesNotStartANewClusterInABucketOfAnother() {
         try (BrokerServer server = BrokerServer.startOrFormat(config("first", "async"))) {
             assertThat(server.origin()).startsWith("Formatted ");
         }
@@ -71,7 +71,7 @@ class MirroredServerIT {
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.FENCED));
     }
 
-    /** Its heartbeats find out: nobody changes any metadata. */
+    /** No metadata changes, so the heartbeats must detect the takeover. */
     @Test
     void endsWhenAnotherProcessTakesTheClusterOver() throws Exception {
         try (BrokerServer old = BrokerServer.startOrFormat(config("first", "sync"));

@@ -10,7 +10,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.server.lifecycle.Liveness;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
 /** The metadata part of a node with the role broker alone. */
 final class ObservingBroker implements AutoCloseable {
     private final OpenedParts opened = new OpenedParts();
-    final Runtime runtime;
+    final NodeRuntime runtime;
     final MetadataWiring wiring;
     final QuorumNode node;
 
@@ -40,7 +40,7 @@ final class ObservingBroker implements AutoCloseable {
                 "controller.quorum.fetch.timeout.ms", "1200",
                 "log.dirs", directory.toString()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        this.runtime = new Runtime(
+        this.runtime = new NodeRuntime(
                 Clock.system(),
                 opened.add("scheduler", Threads.scheduler("test-observer")),
                 Randomness.secure(),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands of controllers and of a broker, over sockets, to whoever leads. */
+/** Tests routing commands from controllers and a broker to the current leader over sockets. */
 @Tag("slow")
 @Tag("cluster")
 class RoutedCommandsIT {
@@ -59,16 +59,16 @@ class RoutedCommandsIT {
         Set<Long> given = new HashSet<>();
         for (int round = 0; round < 3; round++) {
             int leader = controllers.leader();
-            List<CompletableFuture<IdRange>> asked = new ArrayList<>();
+            List<CompletableFuture<IdRange>> requested = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                asked.add(broker.node.controller().reserveObjectIds(1));
+                requested.add(broker.node.controller().reserveObjectIds(1));
             }
             controllers.stop(leader);
             for (int id : controllers.ids()) {
                 QuorumNode node = controllers.node(id);
-                asked.add(node.controller().reserveObjectIds(1));
+                requested.add(node.controller().reserveObjectIds(1));
             }
-            for (CompletableFuture<IdRange> ids : asked) {
+            for (CompletableFuture<IdRange> ids : requested) {
                 assertThat(given.add(Controllers.get(ids).first()))
                         .as("given once")
                         .isTrue();

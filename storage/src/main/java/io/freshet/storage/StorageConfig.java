@@ -5,17 +5,16 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 
 /**
- * Limits of one broker's storage. {@link #defaults()} is fit for a small machine; change single values with the
- * {@code with…} methods.
+ * Limits of one broker's storage. {@link #defaults()} suits a small machine; change single values with the {@code with…} methods.
  *
  * @param objectBytes not yet uploaded bytes at which an upload begins (64 MiB)
  * @param uploadAgeMs age of the oldest not yet uploaded byte at which an upload begins (60 000)
  * @param maxObjectBytes a bundle is closed before it grows beyond this; one stream's run is never divided (256 MiB)
  * @param largeRunBytes runs of one stream of at least this size get an object of their own (16 MiB)
  * @param blockTargetBytes size of a data block (1 MiB)
- * @param uploadsInFlight upload rounds under way at once (2)
+ * @param uploadsInFlight maximum number of concurrent upload rounds (2)
  * @param tailCacheBytes memory for all streams' tails, overhead included; at least the capacity of all WAL lanes together (512 MiB)
- * @param reapPeriodMs pause between two looks for retired objects (10 000)
+ * @param reapPeriodMs interval between checks for retired objects (10 000)
  * @param retiredGraceMs age after which a retired object is deleted (60 000)
  * @param deletesPerSecond upper bound of object deletions (1000)
  * @param sweepPeriodMs pause between two slices of the search for objects that the quorum does not know (60 000)
@@ -139,10 +138,10 @@ public record StorageConfig(
         }
     }
 
-    private static void atLeast(String name, long value, long least) {
-        if (value < least) {
+    private static void atLeast(String name, long value, long min) {
+        if (value < min) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Storage setting " + name + " is " + value + "; it must be at least " + least);
+                    ErrorKind.INVALID, "Storage setting " + name + " is " + value + "; it must be at least " + min);
         }
     }
 }

@@ -13,19 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * What a {@link StreamStorage} works with. It closes the WAL lanes that it opened, and nothing else.
+ * The dependencies of a {@link StreamStorage}, which closes only the WAL lanes that it opened.
  *
  * @param objectStore where objects live
  * @param metadata the quorum
  * @param segmentReader reads objects, through the block cache
- * @param lanes this broker's WAL lanes; streams use the first unless told otherwise. Every lane that may still hold records
- *     of this broker must be among them
- * @param sealedWals the sealed S3 WALs of all brokers, for streams whose last records are in one; without it they are not
- *     looked into
+ * @param lanes this broker's WAL lanes; the first is the default. Must include every lane that may still hold records of this broker
+ * @param sealedWals the sealed S3 WALs of all brokers, for streams whose last records are in one; if absent, they are not read
  * @param clock time for ages and grace periods
  * @param scheduler runs triggers; never blocked
- * @param executor encodes uploads (CPU work); at least one thread, more than one lets uploads overlap. It must take tasks
- *     while storage is open: only a few wait at any time
+ * @param executor encodes uploads (CPU work); at least one thread, more than one lets uploads overlap. It must take tasks while storage is
+ *     open: only a few wait at any time
  * @param meters for {@code freshet.storage.*}
  * @param brokerId this broker
  * @param brokerEpoch this process's registration
@@ -86,8 +84,8 @@ public record StorageParts(
     }
 
     /**
-     * Makes a new, empty WAL in the place of a failed one, whose LSNs lie behind the failed one's. Called on an executor's thread
-     * when everything that the lane acknowledged is committed, and again after a while if it fails (FreshetException). May block.
+     * Replaces a failed WAL with an empty one whose LSNs follow those of the failed WAL. Called on an executor thread once everything that
+     * the lane acknowledged is committed, and retried after a delay if it throws FreshetException. May block.
      */
     public interface WalReopener {
         WriteAheadLog reopen();

@@ -18,7 +18,7 @@ public abstract class StreamAppend {
     /**
      * @param baseOffset first offset, inclusive
      * @param endOffset last offset, exclusive
-     * @param maxTimestampMs greatest timestamp of the batches, −1 if none
+     * @param maxTimestampMs maximum timestamp of the batches, −1 if none
      * @param bytes the batches; the store takes its own reference while it needs them
      */
     protected StreamAppend(long baseOffset, long endOffset, long maxTimestampMs, SharedBytes bytes) {

@@ -49,9 +49,9 @@ public interface StreamLog {
     void append(StreamAppend append);
 
     /**
-     * Appends from now on go to the WAL lane of this name. Those after a change are held in memory until the lane used before
-     * has answered what it has, so that a crash leaves no hole; nobody waits for it, {@link #append} goes on. A stream that was
-     * just opened uses the broker's first lane. Fails with INVALID if the broker does not run such a lane.
+     * Directs subsequent appends to the given WAL lane. After a change, appends are held in memory until the previous lane has completed
+     * its entries, so that a crash leaves no gap; {@link #append} does not block meanwhile. A newly opened stream uses the broker's first
+     * lane. Fails with INVALID if the broker does not run the lane.
      */
     void useLane(String name);
 
@@ -61,14 +61,14 @@ public interface StreamLog {
     /** Whether appends go to the lane of this name, and no other lane of this broker holds records that are not committed. */
     boolean usesOnly(String lane);
 
-    /** Whether appends are, or soon will be, refused with THROTTLED because uploads lag behind this stream's lane. */
+    /** Whether appends are, or soon will be, rejected with THROTTLED because uploads lag behind this stream's lane. */
     boolean isOverloaded();
 
     /**
      * Reads whole record batches from the one that holds {@code offset} on, up to {@code maxBytes} (at least one batch if
-     * {@code minOneBatch}), none that begins at or after {@code endOffset}. Tail reads complete at once without a copy.
-     * Offsets that key compaction removed are passed over. Fails with INVALID below {@link #startOffset()} or above the end.
-     * An empty result means nothing fits or nothing is there; an end offset in it says that nothing is there before.
+     * {@code minOneBatch}), none that begins at or after {@code endOffset}. Tail reads complete immediately without a copy. Offsets that
+     * log compaction removed are skipped. Fails with INVALID below {@link #startOffset()} or above the end. An empty result means that no
+     * batch fits or exists; if it has an end offset, no batch exists before that offset.
      */
     CompletableFuture<StreamRead> read(long offset, int maxBytes, long endOffset, boolean minOneBatch);
 
@@ -85,12 +85,12 @@ public interface StreamLog {
     List<StoredRange> locate(long offset, long endOffset, int maxRanges);
 
     /**
-     * The first batch, at or after the start offset and below {@code endOffset}, whose greatest timestamp is at least
-     * {@code timestampMs}: its base offset. Empty if there is none.
+     * The first batch, at or after the start offset and below {@code endOffset}, whose maximum timestamp is at least {@code timestampMs}:
+     * its base offset. Empty if there is none.
      */
     CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(long timestampMs, long endOffset);
 
-    /** Base offset of the first batch that holds the greatest timestamp below {@code endOffset}; empty when there is no batch. */
+    /** Base offset of the first batch that holds the maximum timestamp below {@code endOffset}; empty when there is no batch. */
     CompletableFuture<Optional<Long>> batchWithMaxTimestamp(long endOffset);
 
     /**

@@ -15,10 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The metadata quorum as storage sees it. Reads are local and cheap (the follower's copy) and see every command whose
- * future this process has seen complete. Commands complete when committed and applied locally; they fail with FENCED for
- * an old epoch, UNAVAILABLE when no leader answers, INDETERMINATE when the outcome is unknown (repeat: commands are
- * idempotent by object id).
+ * The metadata quorum interface used by storage. Reads are local and cheap (the follower's copy) and see every command whose future this
+ * process has seen complete. Commands complete when committed and applied locally; they fail with FENCED for an old epoch, UNAVAILABLE when
+ * no leader responds, INDETERMINATE when the outcome is unknown (safe to retry, because commands are idempotent by object id).
  */
 public interface StreamMetadata {
     /** What the quorum knows of the stream; empty if it does not exist (any more). */
@@ -46,12 +45,12 @@ public interface StreamMetadata {
     /** The maximum timestamp of the segments that are entirely within {@code [fromOffset, endOffset)}; −1 if none. A binary search. */
     long maxTimestampMs(long streamId, long fromOffset, long endOffset);
 
-    /** {@code count} object ids that nobody else will ever get. */
+    /** Reserves {@code count} object ids that are never allocated again. */
     CompletableFuture<IdRange> reserveObjectIds(int count);
 
     /**
-     * Makes the segments part of their manifests. Completes with the ids of streams whose segment was refused because the
-     * stream is gone or owned under another leader epoch; all others stand.
+     * Adds the segments to their manifests. Completes with the ids of the streams whose segment was rejected because the stream no longer
+     * exists or has a different leader epoch. All other segments are committed.
      */
     CompletableFuture<Set<Long>> commitObject(ObjectCommit commit);
 
@@ -83,8 +82,8 @@ public interface StreamMetadata {
     boolean isObjectKnown(long objectId);
 
     /**
-     * Which of these objects the quorum does not know. Where this copy of the metadata does not have all objects the quorum's leader is
-     * asked; a failure says nothing of any of them.
+     * Returns the objects that are unknown to the quorum. Queries the quorum leader if the local metadata does not have all objects. After
+     * a failure, nothing may be assumed about any of them.
      */
     default CompletableFuture<Set<Long>> unknownObjects(Collection<Long> objectIds) {
         return CompletableFuture.completedFuture(

@@ -9,8 +9,8 @@ import io.freshet.common.stream.StreamState;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.storage.reclaim.ObjectReaper;
 import io.freshet.storage.reclaim.OrphanSweeper;
-import io.freshet.storage.recovery.LaneHealing;
 import io.freshet.storage.recovery.LaneRecovery;
+import io.freshet.storage.recovery.LaneRepair;
 import io.freshet.storage.recovery.SealedTails;
 import io.freshet.storage.recovery.TailRecovery;
 import io.freshet.storage.stream.StreamMeters;
@@ -55,7 +55,7 @@ public final class StreamStorage implements AutoCloseable {
     private final StreamOpener opener;
     private final ObjectReaper reaper;
     private final OrphanSweeper sweeper;
-    private final List<LaneHealing> healing;
+    private final List<LaneRepair> healing;
     private final Cancellable housekeeping;
     private volatile boolean closed;
 
@@ -88,7 +88,7 @@ public final class StreamStorage implements AutoCloseable {
         this.reaper = new ObjectReaper(config, parts);
         this.sweeper = new OrphanSweeper(config, parts);
         this.healing = lanes.all().stream()
-                .map(lane -> new LaneHealing(lane, tails, uploader, parts.clock(), parts.executor()))
+                .map(lane -> new LaneRepair(lane, tails, uploader, parts.clock(), parts.executor()))
                 .toList();
         this.housekeeping = parts.scheduler().scheduleRepeatedly(HOUSEKEEPING_MS, this::keepHouse);
         registerGauges(parts.meters(), memory);
@@ -114,7 +114,7 @@ public final class StreamStorage implements AutoCloseable {
             throw e;
         }
         recovery.finish();
-        recovery.leftBehind().tell(parts.metadata(), parts.segmentReader());
+        recovery.leftBehind().report(parts.metadata(), parts.segmentReader());
         LOG.info(
                 "Recovered {} WAL records ({} bytes) of {} streams in {} ms; {} were already uploaded,"
                         + " {} were rejected",
@@ -155,12 +155,11 @@ public final class StreamStorage implements AutoCloseable {
     }
 
     /**
-     * Opens a stream for its owner. Completes when its end and its owner's state are known. Many streams may be opened
-     * at once. An older ownership of the same stream in this process ends here (FENCED), its acknowledged bytes are kept.
-     * Fails with FENCED if the stream is gone or the quorum has a newer leader epoch, UNAVAILABLE if the object store does
-     * not answer.
+     * Opens a stream for its owner. Completes when its end and its owner's state are known. Many streams may be opened concurrently. An
+     * older ownership of the same stream in this process ends here (FENCED), but its acknowledged bytes are kept. Fails with FENCED if the
+     * stream is gone or the quorum has a newer leader epoch, UNAVAILABLE if the object store does not respond.
      *
-     * @param source gives the owner's state when a segment is sealed; called from upload threads once this has completed
+     * @param source provides the owner's state when a segment is sealed; called from upload threads once this has completed
      */
     public CompletableFuture<StreamLog> open(long streamId, int leaderEpoch, SegmentCheckpoint.Source source) {
         if (closed) {
@@ -168,7 +167,7 @@ public final class StreamStorage implements AutoCloseable {
         }
         return opener.open(streamId, leaderEpoch, source)
                 .handle((log, error) -> {
-                    if (closed) { // its tail is gone from memory: the end that it would tell is not the stream's
+                    if (closed) { // its tail was released and would report a wrong end offset
                         return CompletableFuture.<StreamLog>failedFuture(closedError());
                     }
                     return error == null
@@ -199,16 +198,16 @@ public final class StreamStorage implements AutoCloseable {
     }
 
     /**
-     * Whether appends to some lane are, or soon will be, refused with THROTTLED because uploads lag: stop feeding the streams
-     * that use it ({@link StreamLog#isOverloaded()}) for a while.
+     * Whether appends to any lane are, or soon will be, rejected with THROTTLED because uploads lag. Callers should pause the streams that
+     * use that lane ({@link StreamLog#isOverloaded()}).
      */
     public boolean isOverloaded() {
         return backpressure.isOverloaded();
     }
 
     /**
-     * {@code listener} is told {@link #isOverloaded()} after each change of any lane's load, and when a stream has left an
-     * overloaded lane; it must be short.
+     * {@code listener} receives {@link #isOverloaded()} whenever a lane's load changes or a stream leaves an overloaded lane. It must
+     * return quickly.
      */
     public void addOverloadListener(Consumer<Boolean> listener) {
         backpressure.addListener(listener);
@@ -216,7 +215,7 @@ public final class StreamStorage implements AutoCloseable {
 
     private void keepHouse() {
         backpressure.check();
-        healing.forEach(LaneHealing::look);
+        healing.forEach(LaneRepair::check);
         for (StreamTail tail : tails.all()) {
             if (tail.source() == null && tail.needsWal()) {
                 dropIfNotNeeded(tail);
@@ -225,8 +224,8 @@ public final class StreamStorage implements AutoCloseable {
     }
 
     /**
-     * Records that no owner here has: their stream was deleted, or another broker took it over with all of them, or may take them
-     * from where they lie.
+     * Drops records that have no local owner if their stream was deleted, or if another broker has taken it over and either has all of them
+     * or can read them where they are stored.
      */
     private void dropIfNotNeeded(StreamTail tail) {
         long streamId = tail.streamId();
@@ -234,11 +233,11 @@ public final class StreamStorage implements AutoCloseable {
         boolean isStrangers = known.isPresent()
                 && known.get().ownerId() != parts.brokerId()
                 && lanes.all().stream().allMatch(lane -> tail.firstUncommittedLsn(lane.index()) == Long.MAX_VALUE);
-        boolean isGivenUp = known.isPresent()
+        boolean isDiscarded = known.isPresent()
                 && tail.isAllBefore(LeaderEras.firstValid(known.get().leaderEpoch()));
         if (known.isPresent()
                 && !isStrangers
-                && !isGivenUp
+                && !isDiscarded
                 && (known.get().endOffset() < tail.endOffset() || tail.hasParked())) {
             return;
         }
@@ -246,13 +245,13 @@ public final class StreamStorage implements AutoCloseable {
                 ? "was deleted"
                 : isStrangers
                         ? "has another owner and no records in this broker's WALs"
-                        : isGivenUp
+                        : isDiscarded
                                 ? "continued without the recovered records after an unclean election"
                                 : "was committed up to offset " + tail.endOffset() + " by another broker";
         FreshetException reason = new FreshetException(
                 ErrorKind.FENCED, "Stream " + streamId + " " + why + "; refresh the cluster metadata");
         LOG.debug("The recovered tail of stream {} is not needed: the stream {}", streamId, why);
-        if (known.isEmpty() || isStrangers || (isGivenUp && known.get().ownerId() != parts.brokerId())) {
+        if (known.isEmpty() || isStrangers || (isDiscarded && known.get().ownerId() != parts.brokerId())) {
             tails.drop(tail, reason);
         } else {
             tails.dropUnclaimed(tail, reason);
@@ -260,7 +259,7 @@ public final class StreamStorage implements AutoCloseable {
         uploader.trimWhenIdle();
     }
 
-    /** Why WAL lanes refuse appends at present, by lane. Empty while all work. */
+    /** The reason why each failed WAL lane currently rejects appends. Empty if all lanes are healthy. */
     public Map<String, FreshetException> failedLanes() {
         Map<String, FreshetException> failed = new TreeMap<>();
         for (WalLane lane : lanes.all()) {
@@ -280,8 +279,8 @@ public final class StreamStorage implements AutoCloseable {
     }
 
     /**
-     * Stops: entries handed to the WAL become durable or fail, uploads under way are given up, memory is given back. What
-     * was not committed is recovered from the WAL at the next start. Blocks until the lanes have stopped.
+     * Stops the storage: entries submitted to the WAL become durable or fail, uploads in progress are abandoned, and memory is released.
+     * Uncommitted records are recovered from the WAL at the next start. Blocks until the lanes have stopped.
      */
     @Override
     public void close() {
@@ -290,13 +289,13 @@ public final class StreamStorage implements AutoCloseable {
         }
         closed = true;
         housekeeping.cancel();
-        healing.forEach(LaneHealing::close);
+        healing.forEach(LaneRepair::close);
         sealed.close();
         reaper.close();
         sweeper.close();
         uploader.close();
         FreshetException reason = closedError();
-        tails.all().forEach(tail -> tail.refuse(reason));
+        tails.all().forEach(tail -> tail.reject(reason));
         lanes.close(); // before the tails go: no trim may be computed without them
         for (StreamTail tail : tails.all()) {
             tails.drop(tail, reason);

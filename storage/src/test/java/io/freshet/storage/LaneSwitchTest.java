@@ -54,7 +54,7 @@ class LaneSwitchTest {
     }
 
     @Test
-    void holdsWhatFollowsTheSwitchUntilTheOldLaneHasAnswered() {
+    void holdsWhatFollowsTheSwitchUntilTheOldLaneHasResponded() {
         TestOwner owner = startWithTwoLanes();
         append(owner, 3);
         long inFirst = owner.endOffset();
@@ -218,27 +218,27 @@ class LaneSwitchTest {
         TestOwner large = fixture.create(1);
         TestOwner small = fixture.create(2);
         small.log().useLane(SECOND);
-        List<Boolean> told = new ArrayList<>();
-        fixture.storage().addOverloadListener(told::add);
+        List<Boolean> reported = new ArrayList<>();
+        fixture.storage().addOverloadListener(reported::add);
         assertThatThrownBy(() -> append(small, 100_000))
                 .satisfies(error -> assertThat(kindOf(error)).isEqualTo(ErrorKind.THROTTLED));
-        assertThat(told).containsExactly(true);
+        assertThat(reported).containsExactly(true);
         assertThat(small.log().isOverloaded()).isTrue();
         assertThat(large.log().isOverloaded()).isFalse();
         append(large, 1000);
         assertThat(large.acknowledgedEnd()).isEqualTo(large.endOffset());
         small.log().useLane(SECOND);
         large.log().useLane(FIRST);
-        assertThat(told).as("nobody has moved").containsExactly(true);
+        assertThat(reported).as("nobody has moved").containsExactly(true);
         small.log().useLane(FIRST);
-        assertThat(told)
+        assertThat(reported)
                 .as("who waited for room in the full lane must look again")
                 .containsExactly(true, true);
         assertThat(small.log().isOverloaded()).isFalse();
         append(small, 10);
         fixture.uploadNow();
         fixture.sim.advance(1_000);
-        assertThat(told).containsExactly(true, true, false);
+        assertThat(reported).containsExactly(true, true, false);
         assertReadsEverything(small);
         assertReadsEverything(large);
     }
@@ -323,13 +323,13 @@ class LaneSwitchTest {
     }
 
     @Test
-    void failsAHeldAppendThatItsLaneRefusesInItsTurn() {
+    void failsAHeldAppendThatItsLaneRejectsInItsTurn() {
         TestOwner owner = startWithTwoLanes();
         append(owner, 2);
         long durable = owner.endOffset();
         owner.log().useLane(SECOND);
         append(owner, 2);
-        fixture.wal(1).refuse();
+        fixture.wal(1).reject();
         assertThat(owner.lastFailure()).isNull();
         flushAll();
         assertThat(owner.acknowledgedEnd()).isEqualTo(durable);
@@ -357,7 +357,7 @@ class LaneSwitchTest {
     }
 
     @Test
-    void closingAnswersWhatIsHeld() {
+    void closingRespondsToHeldRequests() {
         TestOwner owner = startWithTwoLanes();
         append(owner, 2);
         owner.log().useLane(SECOND);
@@ -372,7 +372,7 @@ class LaneSwitchTest {
     }
 
     @Test
-    void refusesALaneThatIsNotThere() {
+    void rejectsALaneThatIsNotThere() {
         TestOwner owner = startWithTwoLanes();
         assertThatThrownBy(() -> owner.log().useLane("tape"))
                 .hasMessageContaining("tape")
@@ -381,7 +381,7 @@ class LaneSwitchTest {
     }
 
     @Test
-    void refusesLanesThatTogetherDoNotFitIntoTheTail() {
+    void rejectsLanesThatTogetherDoNotFitIntoTheTail() {
         fixture.devices.add(new FakeWal.Device(1 << 20));
         assertThatThrownBy(fixture::start).hasMessageContaining("Increase the tail cache size or reduce the WAL size");
     }

@@ -39,7 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The S3 lane with the format of objects, over a store that loses, delays and damages answers. */
+/** Tests the S3 WAL with the object format, on a store that loses, delays and corrupts responses. */
 class S3WalOnSlotObjectsTest {
     private static final int RESTARTS = 6;
 
@@ -88,7 +88,12 @@ class S3WalOnSlotObjectsTest {
                 random::nextLong,
                 0.1,
                 50,
-                List.of(Effect.LOST_REQUEST, Effect.LOST_ANSWER, Effect.SLOW_DOWN, Effect.TRUNCATED, Effect.BIT_FLIP));
+                List.of(
+                        Effect.LOST_REQUEST,
+                        Effect.LOST_RESPONSE,
+                        Effect.SLOW_DOWN,
+                        Effect.TRUNCATED,
+                        Effect.BIT_FLIP));
         ObjectStore store = ObjectStores.over(
                 new FaultyDriver(driver, faults, runtime, random::nextLong),
                 RetryPolicy.STANDARD,

@@ -131,9 +131,9 @@ class StreamRecoveryTest extends OneBrokersStorage {
         assertThat(fixture.store.keys()).isEmpty();
     }
 
-    /** A round that is under way may have taken runs of which the tails know nothing yet; it trims itself when it ends. */
+    /** A round in progress may have taken runs that the tails do not know about yet. It trims the lane itself when it ends. */
     @Test
-    void aLaneIsNotFreedBesideAnUploadThatIsUnderWay() {
+    void aLaneIsNotFreedBesideAnUploadThatIsInProgress() {
         startWith(5);
         TestOwner other = fixture.create(2);
         append(other, 3);
@@ -171,7 +171,7 @@ class StreamRecoveryTest extends OneBrokersStorage {
     }
 
     @Test
-    void refusesAWalThatDoesNotFitIntoTheTail() {
+    void rejectsAWalThatDoesNotFitIntoTheTail() {
         StorageFixture wrong = new StorageFixture(1, StorageConfig.defaults().withTailCacheBytes(1 << 20), 2 << 20);
         assertThatThrownBy(wrong::start).hasMessageContaining("Increase the tail cache size or reduce the WAL size");
     }

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random appends, changes of lane, reads, uploads, trims, re-openings and crashes on a few streams, with late, failing and lost answers of the
- * store and the quorum, held against a model. One seed is one run; a failure names its seed.
+ * Checks random appends, lane changes, reads, uploads, trims, reopens and crashes on a few streams against a model, with delayed, failed
+ * and lost responses from the store and the quorum. Each seed is one run, and a failure reports its seed.
  */
 @Tag("slow")
 @Tag("storage")
@@ -80,7 +80,7 @@ class StreamStorageSimTest {
                 fixture.metadata.allowStateBlocks();
             }
             fixture.immediateWal = false;
-            fixture.flushesByItself = true;
+            fixture.flushesAutomatically = true;
             fixture.store.transport(transport);
             fixture.metadata.transport(transport);
         }
@@ -199,7 +199,7 @@ class StreamStorageSimTest {
             }
         }
 
-        /** A trim whose answers were all lost has moved the quorum's start, but not yet the stream's. */
+        /** A trim whose responses were all lost has advanced the quorum's start offset, but not yet the stream's. */
         private long startOf(TestOwner owner) {
             long known = fixture.metadata.stream(owner.streamId()).orElseThrow().startOffset();
             return Math.max(known, owner.log().startOffset());
@@ -236,29 +236,29 @@ class StreamStorageSimTest {
 
             @Override
             public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
-                CompletableFuture<T> answer = new CompletableFuture<>();
+                CompletableFuture<T> response = new CompletableFuture<>();
                 int fate = faulty ? random.nextInt(10) : 9;
                 fixture.sim.schedule(random.nextInt(40), () -> {
                     if (fate == 0) {
-                        answer.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, name + " fails"));
+                        response.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, name + " fails"));
                         return;
                     }
-                    Runnable then = outcome(name, command, answer, fate == 1);
+                    Runnable then = outcome(name, command, response, fate == 1);
                     fixture.sim.schedule(random.nextInt(40), then);
                 });
-                return answer;
+                return response;
             }
 
             private <T> Runnable outcome(
-                    String name, Supplier<T> command, CompletableFuture<T> answer, boolean isLost) {
+                    String name, Supplier<T> command, CompletableFuture<T> response, boolean isLost) {
                 try {
                     T value = command.get();
                     return isLost
-                            ? () -> answer.completeExceptionally(
+                            ? () -> response.completeExceptionally(
                                     new FreshetException(ErrorKind.INDETERMINATE, name + " got no answer"))
-                            : () -> answer.complete(value);
+                            : () -> response.complete(value);
                 } catch (FreshetException e) {
-                    return () -> answer.completeExceptionally(e);
+                    return () -> response.completeExceptionally(e);
                 }
             }
         }

@@ -83,7 +83,7 @@ class StreamStorageTest extends OneBrokersStorage {
     }
 
     @Test
-    void refusesAppendsThatDoNotFollowOrComeFromAnOldOwner() {
+    void rejectsAppendsThatDoNotFollowOrComeFromAnOldOwner() {
         TestOwner owner = startWith(2);
         StreamLog old = owner.log();
         var gap =
@@ -283,22 +283,22 @@ class StreamStorageTest extends OneBrokersStorage {
         assertThat(opening).isNotDone();
 
         storage.close();
-        reader.answer();
+        reader.respond();
         fixture.sim.runReady();
         assertThat(kindOf(opening)).isEqualTo(ErrorKind.UNAVAILABLE);
         assertThat(kindOf(storage.open(1, leaderEpoch, owner))).isEqualTo(ErrorKind.UNAVAILABLE);
 
         fixture.crash();
-        reader.answer();
+        reader.respond();
         fixture.start();
         CompletableFuture<StreamLog> again =
                 fixture.storage().open(1, fixture.metadata.moveStream(1, StorageFixture.BROKER_ID), owner);
-        reader.answer();
+        reader.respond();
         owner.opened(fixture.sim.await(again));
         assertReadsEverything(owner);
     }
 
-    /** Answers for checkpoints wait until they are let go. */
+    /** Delays checkpoint reads until the test releases them. */
     private static final class SlowReader implements SegmentReader {
         private final SegmentReader real;
         private final List<Runnable> waiting = new ArrayList<>();
@@ -307,16 +307,16 @@ class StreamStorageTest extends OneBrokersStorage {
             this.real = real;
         }
 
-        void answer() {
+        void respond() {
             List.copyOf(waiting).forEach(Runnable::run);
             waiting.clear();
         }
 
         @Override
         public CompletableFuture<SegmentCheckpoint> checkpoint(StreamSegment segment) {
-            CompletableFuture<SegmentCheckpoint> answer = new CompletableFuture<>();
-            waiting.add(() -> real.checkpoint(segment).thenAccept(answer::complete));
-            return answer;
+            CompletableFuture<SegmentCheckpoint> response = new CompletableFuture<>();
+            waiting.add(() -> real.checkpoint(segment).thenAccept(response::complete));
+            return response;
         }
 
         @Override

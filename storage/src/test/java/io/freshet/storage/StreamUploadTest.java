@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** From the tail into objects, whatever store and quorum say to it. */
+/** Tests uploads from the tail into objects under various responses from the store and the quorum. */
 class StreamUploadTest extends OneBrokersStorage {
     @Test
     void trimsTheWalOnceEverythingIsCommitted() {
@@ -81,11 +81,11 @@ class StreamUploadTest extends OneBrokersStorage {
     }
 
     @Test
-    void refusesAppendsWhenUploadsLagAndTakesThemAgainLater() {
+    void rejectsAppendsWhenUploadsLagAndTakesThemAgainLater() {
         fixture.start();
         TestOwner owner = fixture.create(1);
-        List<Boolean> told = new ArrayList<>();
-        fixture.storage().addOverloadListener(told::add);
+        List<Boolean> reported = new ArrayList<>();
+        fixture.storage().addOverloadListener(reported::add);
         fixture.store.transport(new Down());
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 100_000; i++) {
@@ -96,11 +96,11 @@ class StreamUploadTest extends OneBrokersStorage {
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.THROTTLED));
         assertThat(fixture.storage().isOverloaded()).isTrue();
-        assertThat(told).containsExactly(true);
+        assertThat(reported).containsExactly(true);
         fixture.store.transport(new Up());
         fixture.sim.advance(60_000);
         assertThat(fixture.storage().isOverloaded()).isFalse();
-        assertThat(told).containsExactly(true, false);
+        assertThat(reported).containsExactly(true, false);
         append(owner, 5);
         fixture.uploadNow();
         assertReadsEverything(owner);
@@ -178,7 +178,7 @@ class StreamUploadTest extends OneBrokersStorage {
         assertReadsEverything(owner);
     }
 
-    /** Nothing answers. */
+    /** Simulates an unreachable quorum. */
     private static final class Down implements MemoryStreamMetadata.Transport {
         @Override
         public <T> CompletableFuture<T> send(String name, Supplier<T> command) {

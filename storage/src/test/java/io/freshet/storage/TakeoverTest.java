@@ -175,9 +175,9 @@ class TakeoverTest {
         ByteBuffer bytes = cluster.store.bytes(lost);
         cluster.store.delete(List.of(lost)).join();
         TestOwner owner = cluster.owners.get(1L);
-        CompletableFuture<StreamLog> refused = b.opening(owner);
+        CompletableFuture<StreamLog> rejected = b.opening(owner);
         cluster.sim.advance(5_000);
-        assertThat(refused).isCompletedExceptionally();
+        assertThat(rejected).isCompletedExceptionally();
         cluster.store.put(lost, List.of(bytes)).join();
         cluster.owners.values().forEach(b::take);
         verifyAll();
@@ -190,10 +190,10 @@ class TakeoverTest {
         append(3);
         List<StreamLog> handles =
                 cluster.owners.values().stream().map(TestOwner::log).toList();
-        List<@Nullable FreshetException> answers = new ArrayList<>();
-        List<Boolean> answered = new ArrayList<>();
+        List<@Nullable FreshetException> responses = new ArrayList<>();
+        List<Boolean> responded = new ArrayList<>();
         a.host.pause();
-        handles.forEach(log -> appendLate(log, answered, answers));
+        handles.forEach(log -> appendLate(log, responded, responses));
         cluster.quorum.fence(1);
         cluster.sim.advance(3_000);
         cluster.owners.values().forEach(b::take);
@@ -202,15 +202,15 @@ class TakeoverTest {
         cluster.sim.advance(100);
         handles.forEach(log -> {
             try {
-                appendLate(log, answered, answers);
+                appendLate(log, responded, responses);
             } catch (FreshetException e) {
-                answered.add(true);
-                answers.add(e);
+                responded.add(true);
+                responses.add(e);
             }
         });
         cluster.sim.advance(10_000);
-        assertThat(answered).hasSize(4);
-        assertThat(answers).doesNotContainNull();
+        assertThat(responded).hasSize(4);
+        assertThat(responses).doesNotContainNull();
         a.storage().uploadNow();
         cluster.sim.advance(10_000);
         verifyAll();
@@ -218,14 +218,14 @@ class TakeoverTest {
         verifyAll();
     }
 
-    private void appendLate(StreamLog log, List<Boolean> answered, List<@Nullable FreshetException> answers) {
+    private void appendLate(StreamLog log, List<Boolean> responded, List<@Nullable FreshetException> responses) {
         long base = log.endOffset();
         ByteBuffer batch = TestBatches.batch(base, 2, 5, 100, cluster.random);
         log.append(new StreamAppend(base, base + 2, 6, SharedBytes.unpooled(batch)) {
             @Override
             public void completed(@Nullable FreshetException failure) {
-                answered.add(true);
-                answers.add(failure);
+                responded.add(true);
+                responses.add(failure);
             }
         });
     }

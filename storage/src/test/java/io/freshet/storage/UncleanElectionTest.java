@@ -9,7 +9,7 @@ import io.freshet.storage.fake.TakeoverCluster.Broker;
 import io.freshet.storage.fake.TestOwner;
 import org.junit.jupiter.api.Test;
 
-/** What an unclean election gave up never comes back, whatever becomes of the old owner and its WAL. */
+/** Records discarded by an unclean election never reappear, whatever happens to the old owner and its WAL. */
 class UncleanElectionTest {
     private static final long CUT = 1;
     private static final long STAYS = 2;
@@ -57,7 +57,7 @@ class UncleanElectionTest {
     }
 
     /** The old owner's process ends and another gets the partition. */
-    private void giveUp() {
+    private void discard() {
         long acknowledged = owner(CUT).acknowledgedEnd();
         die(old);
         other.elect(owner(CUT), committedEnd());
@@ -82,7 +82,7 @@ class UncleanElectionTest {
 
     @Test
     void theOldOwnersLongerTailDoesNotWinOverNewerRecords() {
-        giveUp();
+        discard();
         append(CUT, 2);
         Broker back = restart();
         moveTo(back);
@@ -97,7 +97,7 @@ class UncleanElectionTest {
 
     @Test
     void nothingComesBackWhereNobodyHasWrittenSince() {
-        giveUp();
+        discard();
         Broker back = restart();
         moveTo(back);
         for (int restarts = 0; restarts < 2; restarts++) {
@@ -125,7 +125,7 @@ class UncleanElectionTest {
 
     @Test
     void theOldWalIsTrimmedWhenNothingElseNeedsIt() {
-        giveUp();
+        discard();
         Broker back = restart();
         back.upload();
         cluster.sim.advance(5_000);
@@ -139,7 +139,7 @@ class UncleanElectionTest {
         owner(CUT).log().useLane("s3");
         append(CUT, 4);
         long sealedEnd = owner(CUT).endOffset();
-        giveUp();
+        discard();
         while (owner(CUT).endOffset() < gap) {
             append(CUT, 1);
         }
@@ -156,7 +156,7 @@ class UncleanElectionTest {
         assertThat(owner(CUT).endOffset()).isLessThan(sealedEnd);
     }
 
-    /** What is in a sealed WAL can be read by anybody: an election gives up only what follows it in the block lane. */
+    /** Any broker can read a sealed WAL, so an election discards only the later records in the block WAL. */
     @Test
     void whatASealedWalHoldsIsKept() {
         old.upload();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.storage.fake.TakeoverCluster;
 import io.freshet.storage.fake.TakeoverCluster.Broker;
 import io.freshet.storage.fake.TestOwner;
-import io.freshet.wal.s3.WalOwners.Standing;
+import io.freshet.wal.s3.WalOwners.Status;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,17 +88,17 @@ class WalSealerTest {
     void aSlowStartIsLeftAloneWhileItsSessionGoesOn() {
         Broker starting = cluster.start(1);
         cluster.quorum.fence(1);
-        cluster.quorum.session(1, Standing.STARTING);
+        cluster.quorum.session(1, Status.STARTING);
         cluster.start(2);
         cluster.start(3);
         cluster.sim.advance(300_000);
         assertThat(starting.isAllSealed()).isFalse();
-        cluster.quorum.session(1, Standing.LAPSED);
+        cluster.quorum.session(1, Status.LAPSED);
         cluster.sim.advance(1_500);
         assertThat(starting.isAllSealed()).as("a start that died").isTrue();
     }
 
-    /** The others keep looking, but seldom, and go on by themselves when the slot is back. */
+    /** The other brokers keep checking infrequently, and resume automatically when the slot is restored. */
     @Test
     void aWalThatLostASlotWaitsForItWithoutHaste() {
         List<Broker> brokers = brokers(cluster, 3);

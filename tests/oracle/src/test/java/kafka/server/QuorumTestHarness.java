@@ -31,7 +31,7 @@ import scala.jdk.javaapi.OptionConverters;
  */
 @NullMarked
 public abstract class QuorumTestHarness implements Logging {
-    /** It tells the parameters of the test. */
+    /** Includes the parameters of the test. */
     private String testName = "";
 
     private @Nullable HarnessCluster cluster;

@@ -21,7 +21,7 @@ public final class DirectConnection implements AutoCloseable {
 
     /**
      * @param bootstrap the broker's host and port
-     * @param timeout of the connection and of each answer
+     * @param timeout applies to connecting and to each response
      */
     public DirectConnection(String bootstrap, Duration timeout) throws IOException {
         int colon = bootstrap.lastIndexOf(':');
@@ -39,12 +39,12 @@ public final class DirectConnection implements AutoCloseable {
         }
     }
 
-    /** Sends a request and waits for its answer; after an error the connection is of no more use. */
-    public ApiMessage ask(ApiKeys api, short version, ApiMessage body) throws IOException {
-        return answerTo(send(api, version, body));
+    /** Sends a request and waits for its response. The connection is unusable after an error. */
+    public ApiMessage sendRequest(ApiKeys api, short version, ApiMessage body) throws IOException {
+        return responseTo(send(api, version, body));
     }
 
-    /** Sends a request and waits for nothing; the answers come in the order of the requests. */
+    /** Sends a request without waiting. Responses arrive in request order. */
     RequestHeader send(ApiKeys api, short version, ApiMessage body) throws IOException {
         RequestHeader header = new RequestHeader(api, version, "direct", ++correlationId);
         ByteBuffer frame = RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
@@ -56,11 +56,11 @@ public final class DirectConnection implements AutoCloseable {
         return header;
     }
 
-    /** The next answer, which must be that to {@code header}'s request. */
-    ApiMessage answerTo(RequestHeader header) throws IOException {
-        byte[] answer = new byte[in.readInt()];
-        in.readFully(answer);
-        return AbstractResponse.parseResponse(ByteBuffer.wrap(answer), header).data();
+    /** Reads the next response, which must match {@code header}. */
+    ApiMessage responseTo(RequestHeader header) throws IOException {
+        byte[] response = new byte[in.readInt()];
+        in.readFully(response);
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(response), header).data();
     }
 
     @Override

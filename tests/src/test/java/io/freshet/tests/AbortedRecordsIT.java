@@ -36,7 +36,7 @@ class AbortedRecordsIT {
     private static final int PRODUCERS = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Random random = new Random(18);
     /** What committed transactions wrote, by offset. */
@@ -48,7 +48,7 @@ class AbortedRecordsIT {
     @BeforeEach
     void start() {
         server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of(
@@ -96,7 +96,7 @@ class AbortedRecordsIT {
 
     private record Written(KafkaProducer<byte[], byte[]> producer, Map<Long, String> records) {}
 
-    /** Ends {@code count} transactions, some of which lie around others; in the end none is open. */
+    /** Completes {@code count} transactions, some of which enclose others, and leaves none open. */
     private void write(int count) throws Exception {
         List<Written> producers = new ArrayList<>();
         for (int i = 0; i < PRODUCERS; i++) {

@@ -109,7 +109,7 @@ class AclsIT {
     }
 
     @Test
-    void refusesAclsThatNobodyWouldLookAt() throws Exception {
+    void rejectsAclsThatNobodyWouldLookAt() throws Exception {
         try (SmallServer server = SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), Map.of());
                 Admin admin = admin(server)) {
             assertThatThrownBy(() -> get(admin.createAcls(List.of(deny("t"))).all()))

@@ -28,6 +28,7 @@ import io.freshet.http.Route;
 import io.freshet.http.WebRoutes;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.driver.StoreDriver;
+import io.freshet.wal.s3.WalExtent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -36,16 +37,20 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The rules of docs/design/overview.md as checks. Each failure says why the rule is there. */
+/** The rules of docs/design/overview.md as checks. Each failure explains its rule. */
 class ArchitectureTest {
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/freshet/tests/"))
+            .withImportOption(location -> !location.contains("/io/freshet/table/")) // an alias for a released name
             .importPackages("io.freshet");
 
     private static final DescribedPredicate<JavaClass> COMMANDS = describe("are commands", ModuleGraph::isCommand);
-    private static final DescribedPredicate<JavaClass> ON_DEMAND = describe("are loaded on demand", type -> ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)));
-    private static final DescribedPredicate<JavaClass> FEATURES_IN_BROKER = describe("are features in a broker", type -> ModuleGraph.features().contains(ModuleGraph.moduleOf(type)) && !ModuleGraph.isCommand(type));
+    private static final DescribedPredicate<JavaClass> ON_DEMAND =
+            describe("are loaded on demand", type -> ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)));
+    private static final DescribedPredicate<JavaClass> FEATURES_IN_BROKER = describe(
+            "are features in a broker",
+            type -> ModuleGraph.features().contains(ModuleGraph.moduleOf(type)) && !ModuleGraph.isCommand(type));
 
     private static final Set<String> FORBIDDEN_CALLS = Set.of(
             "java.lang.System.currentTimeMillis",
@@ -72,7 +77,9 @@ class ArchitectureTest {
             "java.util.concurrent.CountDownLatch.await",
             "java.lang.Thread.join",
             "io.freshet.common.runtime.Waiting.on",
-            "io.freshet.common.runtime.Waiting.onTries", "io.freshet.common.runtime.Waiting.get", "io.freshet.common.runtime.Waiting.forResponse",
+            "io.freshet.common.runtime.Waiting.onTries",
+            "io.freshet.common.runtime.Waiting.get",
+            "io.freshet.common.runtime.Waiting.forResponse",
             "io.freshet.common.runtime.Waiting.forAMoment");
 
     @TestFactory
@@ -95,28 +102,92 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(ModuleGraph.modules());
     }
 
-@Test void packagesFollowModules() {
-  assertThat(PRODUCT.stream().filter(JavaClass::isTopLevelClass)).allSatisfy(type -> assertThat(ModuleGraph.sourcesOf(ModuleGraph.moduleOf(type)).resolve(type.getName().replace('.', '/') + ".java")).exists());
-}
+    @Test
+    void packagesFollowModules() {
+        assertThat(PRODUCT.stream().filter(JavaClass::isTopLevelClass))
+                .allSatisfy(type -> assertThat(ModuleGraph.sourcesOf(ModuleGraph.moduleOf(type))
+                                .resolve(type.getName().replace('.', '/') + ".java"))
+                        .exists());
+    }
 
-@Test void eachFeatureHasOneListedDefinitionAndAReadme() {
-  assertThat(InstalledFeatures.ALL.stream().map(feature -> ModuleGraph.moduleOf(PRODUCT.get(feature.getClass()))))
-     .as("the service file of FeatureDefinition in the module cli").containsExactlyInAnyOrderElementsOf(ModuleGraph.features());
-  assertThat(PRODUCT.stream().filter(type -> !type.isInterface() && type.isAssignableTo(Feature.class)).map(ModuleGraph::moduleOf)).doesNotHaveDuplicates().isSubsetOf(ModuleGraph.features());
-  assertThat(ModuleGraph.features()).allSatisfy(feature -> assertThat(Path.of("..", feature, "README.md")).exists());
-}
+    @Test
+    void eachFeatureHasOneListedDefinitionAndAReadme() {
+        assertThat(InstalledFeatures.ALL.stream().map(feature -> ModuleGraph.moduleOf(PRODUCT.get(feature.getClass()))))
+                .as("the service file of FeatureDefinition in the module cli")
+                .containsExactlyInAnyOrderElementsOf(ModuleGraph.features());
+        assertThat(PRODUCT.stream()
+                        .filter(type -> !type.isInterface() && type.isAssignableTo(Feature.class))
+                        .map(ModuleGraph::moduleOf))
+                .doesNotHaveDuplicates()
+                .isSubsetOf(ModuleGraph.features());
+        assertThat(ModuleGraph.features())
+                .allSatisfy(feature ->
+                        assertThat(Path.of("..", feature, "README.md")).exists());
+    }
 
-@Test void featuresSeeTheBrokerThroughTheirInterface() {
-  Set<JavaClass> visible = FeatureInterface.types(PRODUCT);
-  assertThat(PRODUCT.that(FEATURES_IN_BROKER).stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()).map(use -> use.getTargetClass().getBaseComponentType())
-     .filter(ModuleGraph.isIn("broker")).filter(type -> !visible.contains(type)).map(JavaClass::getName).distinct().sorted())
-     .as("broker classes that a feature uses, but that FeatureDefinition does not expose").isEmpty();
-}
+    @Test
+    void featuresSeeTheBrokerThroughTheirInterface() {
+        Set<JavaClass> visible = FeatureInterface.types(PRODUCT);
+        assertThat(PRODUCT.that(FEATURES_IN_BROKER).stream()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(use -> use.getTargetClass().getBaseComponentType())
+                        .filter(ModuleGraph.isIn("broker"))
+                        .filter(type -> !visible.contains(type))
+                        .map(JavaClass::getName)
+                        .distinct()
+                        .sorted())
+                .as("broker classes that a feature uses, but that FeatureDefinition does not expose")
+                .isEmpty();
+    }
 
-@Test void aBrokerLoadsNeitherCommandsNorEnginesDirectly() {
-  noClasses().that(FEATURES_IN_BROKER).should().dependOnClassesThat(ON_DEMAND).because("their libraries are not on a server's class path; use the interfaces of the api modules").check(PRODUCT);
-  noClasses().that(not(COMMANDS)).and().doNotImplement(FeatureDefinition.class).should().dependOnClassesThat(COMMANDS).because("commands print, block and read the system clock").check(PRODUCT);
-}
+    @Test
+    void aBrokerLoadsNeitherCommandsNorEnginesDirectly() {
+        noClasses()
+                .that(FEATURES_IN_BROKER)
+                .should()
+                .dependOnClassesThat(ON_DEMAND)
+                .because("their libraries are not on a server's class path; use the interfaces of the api modules")
+                .check(PRODUCT);
+        noClasses()
+                .that(not(COMMANDS))
+                .and()
+                .doNotImplement(FeatureDefinition.class)
+                .should()
+                .dependOnClassesThat(COMMANDS)
+                .because("commands print, block and read the system clock")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void callsBetweenNodesShareOneSendLoop() {
+        noClasses()
+                .that(not(COMMANDS))
+                .and(not(ModuleGraph.isIn("rpc")))
+                .should(callOneOf(Set.of("org.apache.kafka.clients.NetworkClient.<init>"), Set.of()))
+                .because("SendLoop handles connections, timeouts and failures for all of them")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void commandsShareOneHttpClient() {
+        noClasses()
+                .that(COMMANDS)
+                .and()
+                .doNotHaveSimpleName("NodeHttp")
+                .should(callOneOf(Set.of("java.net.http.HttpClient.send"), Set.of()))
+                .because("NodeHttp applies the credentials and explains failures")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void takeoverAndRecoveryShareTheRuleForTheEndOfAWal() {
+        JavaClass rule = PRODUCT.get(WalExtent.class);
+        assertThat(rule.getDirectDependenciesToSelf().stream().map(use -> ModuleGraph.moduleOf(use.getOriginClass())))
+                .contains("wal", "recovery");
+        assertThat(rule.getDirectDependenciesFromSelf())
+                .as("the rule does no I/O, so that every caller can use it")
+                .noneMatch(use -> ModuleGraph.isIn("objectstore").test(use.getTargetClass()));
+    }
 
     @Test
     void everyRouteOfTheServerDeclaresItsPermission() {
@@ -153,7 +224,13 @@ class ArchitectureTest {
     /** A module's root package holds its interfaces and what puts the parts together, so it may know all of them. */
     @Test
     void packagesBelowAModuleHaveNoCycles() {
-        slices().matching("io.freshet.(*).(**)").that(describe("are not the root of a module", slice -> !ModuleGraph.modules().contains("features/" + slice.getNamePart(1) + "/" + slice.getNamePart(2)))).should().beFreeOfCycles()
+        slices().matching("io.freshet.(*).(**)")
+                .that(describe(
+                        "are not the root of a module",
+                        slice -> !ModuleGraph.modules()
+                                .contains("features/" + slice.getNamePart(1) + "/" + slice.getNamePart(2))))
+                .should()
+                .beFreeOfCycles()
                 .because("two packages that need each other can only be understood, and changed, as one")
                 .check(PRODUCT);
     }
@@ -174,7 +251,7 @@ class ArchitectureTest {
                         .and(not(resideInAnyPackage(coordinators)))
                         .and(not(resideInAnyPackage(
                                 "io.freshet.broker", // the declarations of features
-"io.freshet.broker.api..",
+                                "io.freshet.broker.api..",
                                 "io.freshet.broker.partition..",
                                 "io.freshet.broker.offsets..",
                                 "io.freshet.broker.producerid.."))))
@@ -197,10 +274,15 @@ class ArchitectureTest {
     @Test
     void nothingBlocksOutsideStartAndStop() {
         noClasses()
-                .that(not(resideInAPackage("io.freshet.server..")).or(resideInAPackage("io.freshet.server.inspect.."))).and().resideOutsideOfPackages("io.freshet.common.runtime..", "..cli..", "io.freshet.command..",
+                .that(not(resideInAPackage("io.freshet.server..")).or(resideInAPackage("io.freshet.server.inspect..")))
+                .and()
+                .resideOutsideOfPackages(
+                        "io.freshet.common.runtime..",
+                        "..cli..",
+                        "io.freshet.command..",
                         "io.freshet.recovery..", // runs on the thread of a command
                         "io.freshet.schemas.copy..", // runs on the threads of links and commands
-"io.freshet.link..", // waits for the source cluster on its own threads
+                        "io.freshet.link..", // waits for the source cluster on its own threads
                         "io.freshet.schemas.registry..", // serves requests on its own threads
                         "io.freshet.schemas.formats.client..", // called on the threads of tables and of schema lookups
                         "io.freshet.tables.engine..") // Iceberg blocks, so that module has threads of its own
@@ -257,7 +339,10 @@ class ArchitectureTest {
     @Test
     void kafkasServerLibrariesStayWhereTheyAreBridged() {
         noClasses()
-                .that(not(FEATURES_IN_BROKER)).and().resideOutsideOfPackages("io.freshet.broker..", "io.freshet.server..", "io.freshet.metadata..", "org.apache.kafka..")
+                .that(not(FEATURES_IN_BROKER))
+                .and()
+                .resideOutsideOfPackages(
+                        "io.freshet.broker..", "io.freshet.server..", "io.freshet.metadata..", "org.apache.kafka..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                         "org.apache.kafka.server..",

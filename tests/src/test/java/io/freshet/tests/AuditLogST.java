@@ -33,27 +33,27 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server as it is shipped writes of changes and refusals. */
+/** Tests how the packaged server logs changes and denied requests. */
 @Slow.Security
 class AuditLogST {
     private static final String SECRET = "nobody-may-read-this";
     private static final String CALLER = "User:ANONYMOUS at 127.0.0.1 ";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void eachChangeHasOneLineAndNoLineHasASecret() throws Exception {
         String log;
         try (FreshetProcess server = FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--override=authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "--override=allow.everyone.if.no.acl.found=true")) {
             try (Admin admin = new Clients("127.0.0.1:" + server.port()).admin()) {
                 changeTopic(admin);
                 changeUsers(admin);
                 changeQuotas(admin);
-                beRefused(admin);
+                beDenied(admin);
             }
             server.stop();
             log = Files.readString(server.errors());
@@ -120,7 +120,7 @@ class AuditLogST {
                 List.of(new ClientQuotaAlteration.Op(name, 1024.0)));
     }
 
-    private static void beRefused(Admin admin) throws Exception {
+    private static void beDenied(Admin admin) throws Exception {
         AclBinding deny = new AclBinding(
                 new ResourcePattern(ResourceType.TOPIC, "wages", PatternType.LITERAL),
                 new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.DENY));

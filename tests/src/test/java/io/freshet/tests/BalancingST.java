@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.command.local.Fleet;
+import io.freshet.command.local.LocalCluster;
 import io.freshet.tests.nemesis.Cluster;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -49,7 +49,7 @@ class BalancingST {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
@@ -58,7 +58,7 @@ class BalancingST {
 
     @Test
     void aSkewedClusterIsEvenInAMinute() throws Exception {
-        Path home = folder.resolve("fleet");
+        Path home = directory.resolve("fleet");
         try (Cluster cluster = Cluster.start(
                 FreshetProcess.distribution(), home, BROKERS, Map.of("balance.enabled", "false"), Map.of())) {
             Clients clients = new Clients(cluster.bootstrap());
@@ -68,15 +68,15 @@ class BalancingST {
             writer.start();
             reader.start();
             try {
-                int port = Fleet.read(home).nodes().get(4).httpPort();
+                int port = LocalCluster.read(home).nodes().get(4).httpPort();
                 pass(Duration.ofSeconds(25));
-                JsonNode skewed = ask(port);
+                JsonNode skewed = query(port);
                 print(0, skewed);
                 assertThat(worst(skewed)).isGreaterThan(0.5);
                 enable(clients);
                 long tookMs = untilEven(port);
                 System.out.println(
-                        "within " + ask(port).get("tolerance").asDouble() + " of the mean after " + tookMs + " ms");
+                        "within " + query(port).get("tolerance").asDouble() + " of the mean after " + tookMs + " ms");
                 assertThat(tookMs).isLessThanOrEqualTo(LIMIT.toMillis());
             } finally {
                 isOver = true;
@@ -149,23 +149,23 @@ class BalancingST {
         }
     }
 
-    private JsonNode ask(int port) throws Exception {
-        HttpResponse<String> answer = http.send(
+    private JsonNode query(int port) throws Exception {
+        HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(URI.create("http://localhost:" + port + "/api/balance"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
     }
 
-    /** Milliseconds until what is measured, with no move under way, is even in everything, and twice in a row. */
+    /** The milliseconds until two consecutive measurements are balanced in every dimension, with no move in progress. */
     private long untilEven(int port) throws Exception {
         long begunNs = System.nanoTime();
         long evenSinceMs = -1;
         while (true) {
             pass(Duration.ofSeconds(2));
             long passedMs = (System.nanoTime() - begunNs) / 1_000_000;
-            JsonNode now = ask(port);
+            JsonNode now = query(port);
             print(passedMs, now);
             boolean isEven = now.get("underWay").isEmpty()
                     && worst(now) <= now.get("tolerance").asDouble();
@@ -179,7 +179,7 @@ class BalancingST {
         }
     }
 
-    /** The greatest deviation of a broker from the mean, in bytes; and in partitions, where one more or less is even. */
+    /** The maximum deviation of a broker from the mean, in bytes and in partitions. A difference of one partition counts as balanced. */
     private static double worst(JsonNode balance) {
         double worst = 0;
         for (JsonNode broker : balance.get("brokers")) {

@@ -33,7 +33,7 @@ class BlockWalFaultIT {
     private final long seed = Long.getLong("freshet.seed", 20260717);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @EnumSource(
@@ -43,7 +43,7 @@ class BlockWalFaultIT {
         FaultyDevices devices = new FaultyDevices();
         int port = FreshetProcess.freePort();
         DurableWriters writers;
-        try (SmallServer server = SmallServer.start(folder.resolve("data"), port, devices, Map.of())) {
+        try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
@@ -61,10 +61,10 @@ class BlockWalFaultIT {
             }
         }
         try (SmallServer again =
-                SmallServer.start(folder.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
+                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             writers.awaitProgress();
             writers.finishAndVerify();
-            assertThat(again.hasGivenUp()).isFalse();
+            assertThat(again.hasFailed()).isFalse();
         }
     }
 
@@ -74,14 +74,14 @@ class BlockWalFaultIT {
         long before = devices.failures();
         devices.set(fault);
         await().atMost(Duration.ofSeconds(30)).until(() -> devices.failures() >= before + 3);
-        assertThat(server.hasGivenUp()).isFalse();
+        assertThat(server.hasFailed()).isFalse();
         assertThat(server.status("/livez")).isEqualTo(200);
         assertThat(server.text("/readyz")).contains("WAL lane block has failed");
-        assertRefusesRetriably(clients);
+        assertRejectsRetriably(clients);
         assertServesReads(clients);
     }
 
-    private static void assertRefusesRetriably(Clients clients) {
+    private static void assertRejectsRetriably(Clients clients) {
         try (KafkaProducer<byte[], byte[]> once =
                 clients.producer(Map.of("enable.idempotence", "false", "retries", "0"))) {
             assertThatThrownBy(() -> once.send(new ProducerRecord<>("survivors", 0, null, new byte[20]))
@@ -105,7 +105,7 @@ class BlockWalFaultIT {
         FaultyDevices devices = new FaultyDevices();
         int port = FreshetProcess.freePort();
         DurableWriters writers;
-        try (SmallServer server = SmallServer.start(folder.resolve("data"), port, devices, Map.of())) {
+        try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
@@ -114,8 +114,8 @@ class BlockWalFaultIT {
             await().until(() -> devices.failures() > 0);
         }
         try (SmallServer again =
-                SmallServer.start(folder.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
-            assertThat(again.hasGivenUp()).isFalse();
+                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
+            assertThat(again.hasFailed()).isFalse();
             writers.awaitProgress();
             writers.finishAndVerify();
         }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.cli.KafkaStorage;
-import io.freshet.command.local.Fleet;
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalCluster;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.command.local.LocalZones;
 import io.freshet.common.runtime.Threads;
 import io.freshet.server.BrokerServer;
@@ -32,36 +32,36 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /** A cluster of whole brokers on ports of this machine, in this process. Used by one thread. */
 public final class BrokersInOneProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MIB = 1 << 20;
 
-    final Fleet fleet;
-    private final Function<FleetNode, Map<String, String>> ownSettings;
+    final LocalCluster cluster;
+    private final Function<LocalClusterNode, Map<String, String>> ownSettings;
     private final Map<Integer, BrokerServer> running = Collections.synchronizedMap(new TreeMap<>());
     public final Admin admin;
 
-    public BrokersInOneProcess(Path folder, int brokers, Map<String, String> overrides) {
-        this(folder, brokers, overrides, Map.of());
+    public BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides) {
+        this(directory, brokers, overrides, Map.of());
     }
 
     /** @param client how clients connect */
-    BrokersInOneProcess(Path folder, int brokers, Map<String, String> overrides, Map<String, Object> client) {
-        this(folder, brokers, overrides, client, LocalZones.NONE, node -> Map.of());
+    BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides, Map<String, Object> client) {
+        this(directory, brokers, overrides, client, LocalZones.NONE, node -> Map.of());
     }
 
     /** With zone routing, unless {@code overrides} disable it. */
-    public BrokersInOneProcess(Path folder, int brokers, Map<String, String> overrides, LocalZones zones) {
-        this(folder, brokers, overrides, Map.of(), zones, node -> Map.of());
+    public BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides, LocalZones zones) {
+        this(directory, brokers, overrides, Map.of(), zones, node -> Map.of());
     }
 
     /** @param ownSettings the settings that differ between nodes */
     BrokersInOneProcess(
-            Path folder,
+            Path directory,
             int brokers,
             Map<String, String> overrides,
             Map<String, Object> client,
             LocalZones zones,
-            Function<FleetNode, Map<String, String>> ownSettings) {
+            Function<LocalClusterNode, Map<String, String>> ownSettings) {
         this.ownSettings = ownSettings;
         Map<String, String> settings = new HashMap<>(Map.of(
                 "http.listener", "",
@@ -70,8 +70,8 @@ public final class BrokersInOneProcess implements AutoCloseable {
                 "cache.block.bytes", Long.toString(32 * MIB),
                 "offsets.topic.num.partitions", "3"));
         settings.putAll(overrides);
-        fleet = Fleet.create(folder, brokers, new Fleet.FirstPorts(0, 0), settings, zones);
-        fleet.nodes().forEach(node -> KafkaStorage.run(fleet.formatArguments(node)));
+        cluster = LocalCluster.create(directory, brokers, new LocalCluster.FirstPorts(0, 0), settings, zones);
+        cluster.nodes().forEach(node -> KafkaStorage.run(cluster.formatArguments(node)));
         List<CompletableFuture<Void>> starts = new ArrayList<>();
         for (int id = 1; id <= brokers; id++) {
             int node = id;
@@ -96,7 +96,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
         Map<String, Object> connection = new HashMap<>(client);
         connection.put("bootstrap.servers", bootstrap());
         admin = Admin.create(connection);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> admin.describeCluster()
                                 .nodes()
                                 .get(30, TimeUnit.SECONDS)
@@ -105,7 +105,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
     }
 
     public String bootstrap() {
-        return fleet.bootstrap();
+        return cluster.bootstrap();
     }
 
     public BrokerServer server(int id) {
@@ -116,7 +116,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
         running.put(
                 id,
                 BrokerServer.start(
-                        ServerConfig.load(fleet.node(id).propertiesFile(), ownSettings.apply(fleet.node(id)))));
+                        ServerConfig.load(cluster.node(id).propertiesFile(), ownSettings.apply(cluster.node(id)))));
     }
 
     public void stop(int id) {
@@ -126,13 +126,16 @@ public final class BrokersInOneProcess implements AutoCloseable {
     /** A topic whose every partition is led by {@code leader}, with all brokers as its replicas. */
     public void createTopic(String name, int partitions, int leader) throws Exception {
         List<Integer> replicas = new ArrayList<>(List.of(leader));
-        fleet.nodes().stream().map(node -> node.id()).filter(id -> id != leader).forEach(replicas::add);
+        cluster.nodes().stream()
+                .map(node -> node.id())
+                .filter(id -> id != leader)
+                .forEach(replicas::add);
         Map<Integer, List<Integer>> assignment = new TreeMap<>();
         for (int i = 0; i < partitions; i++) {
             assignment.put(i, replicas);
         }
         admin.createTopics(List.of(new NewTopic(name, assignment))).all().get(60, TimeUnit.SECONDS);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreException(ExecutionException.class) // from a broker that has not heard of the topic yet
                 .until(() -> leaders(name).size() == partitions);
         awaitMetadata();
@@ -146,7 +149,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
                 .max()
                 .orElseThrow();
         await("all brokers have the metadata")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> servers.stream().allMatch(server -> server.image().offset() >= newest));
@@ -167,7 +170,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
         return requireNonNull(leaders(topic).get(partition), "no leader of " + topic + "-" + partition);
     }
 
-    /** Wishes that {@code brokers} are the partition's replicas, the first its leader. */
+    /** Requests a reassignment of the partition to {@code brokers}, with the first as the leader. */
     public void reassign(String topic, int partition, List<Integer> brokers) throws Exception {
         admin.alterPartitionReassignments(Map.of(
                         new TopicPartition(topic, partition),

@@ -24,13 +24,13 @@ final class Certificates {
     private static final String KEY = "key";
     private static final String ISSUED = "issued";
 
-    private final Path folder;
+    private final Path directory;
     private final Path authority;
     private final Certificate root;
 
-    Certificates(Path folder) throws IOException, InterruptedException, GeneralSecurityException {
-        this.folder = Files.createDirectories(folder);
-        this.authority = folder.resolve("ca.p12");
+    Certificates(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
+        this.directory = Files.createDirectories(directory);
+        this.authority = directory.resolve("ca.p12");
         keytool(
                 "-genkeypair",
                 "-alias",
@@ -49,7 +49,7 @@ final class Certificates {
 
     /** The authority's certificate in PEM, for clients to trust. */
     Path trusted() {
-        return folder.resolve("ca.pem");
+        return directory.resolve("ca.pem");
     }
 
     /**
@@ -62,7 +62,7 @@ final class Certificates {
     Path issue(String file, String name, String san, int startsInDays, int days)
             throws IOException, InterruptedException, GeneralSecurityException {
         // keytool signs a new key in the same run only if the authority is in the same store.
-        Path store = Files.copy(authority, folder.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+        Path store = Files.copy(authority, directory.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         keytool(
                 "-genkeypair",
                 "-alias",
@@ -94,7 +94,7 @@ final class Certificates {
         KeyStore jks = KeyStore.getInstance("JKS");
         jks.load(null, null);
         jks.setKeyEntry(KEY, from.getKey(KEY, SECRET), SECRET, from.getCertificateChain(KEY));
-        return save(jks, folder.resolve(store.getFileName() + ".jks"));
+        return save(jks, directory.resolve(store.getFileName() + ".jks"));
     }
 
     /** Key and chain of {@code store} as one PEM file. */
@@ -105,7 +105,7 @@ final class Certificates {
         for (Certificate certificate : keys.getCertificateChain(KEY)) {
             text.append(pem("CERTIFICATE", certificate.getEncoded()));
         }
-        return Files.writeString(folder.resolve(store.getFileName() + ".key.pem"), text);
+        return Files.writeString(directory.resolve(store.getFileName() + ".key.pem"), text);
     }
 
     private static Path save(KeyStore keys, Path file) throws IOException, GeneralSecurityException {
@@ -128,9 +128,9 @@ final class Certificates {
         command.addAll(List.of("-storepass", PASSWORD, "-J-XX:TieredStopAtLevel=1", "-J-Xshare:auto"));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String reported = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new IllegalStateException(command + " failed: " + said);
+            throw new IllegalStateException(command + " failed: " + reported);
         }
     }
 }

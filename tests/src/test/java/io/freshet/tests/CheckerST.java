@@ -38,7 +38,7 @@ class CheckerST {
     private final long seed = Long.getLong("freshet.seed", System.nanoTime());
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Without those that need a network or clocks of their own, the one that takes a minute, and those of {@code ZoneCheckerST}. */
     private static Set<Disruption.Kind> kinds() {
@@ -73,12 +73,12 @@ class CheckerST {
 
     private void check(String lane, int brokers, Set<Disruption.Kind> kinds) throws Exception {
         System.out.println(lane + " lane, " + brokers + " brokers, seed " + seed);
-        Path history = folder.resolve("history.jsonl");
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        Path history = directory.resolve("history.jsonl");
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port());
                 Cluster cluster = Cluster.start(
                         FreshetProcess.distribution(),
-                        folder.resolve("fleet"),
+                        directory.resolve("fleet"),
                         brokers,
                         Map.of(
                                 "storage.uri",

@@ -21,10 +21,10 @@ final class Clients {
         this(bootstrap, Map.of());
     }
 
-    /** @param login how they get in */
-    Clients(String bootstrap, Map<String, ?> login) {
+    /** @param authentication how they get in */
+    Clients(String bootstrap, Map<String, ?> authentication) {
         this.bootstrap = bootstrap;
-        shared.putAll(login);
+        shared.putAll(authentication);
         shared.put("bootstrap.servers", bootstrap);
     }
 

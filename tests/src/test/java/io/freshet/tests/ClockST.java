@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wall clocks of running servers jump by minutes and hours, each on its own. Who leads what depends on monotonic clocks only, so nobody
- * loses a partition, and the store, which refuses requests of wrong times, is still written to.
+ * The wall clocks of running servers jump independently by minutes and hours. Leadership depends only on monotonic clocks, so no broker
+ * loses a partition. Writes to the store continue, although it rejects requests with skewed timestamps.
  */
 @Slow.Cluster
 @RunsAlone
@@ -33,20 +33,20 @@ class ClockST {
     private static final Duration AFTERWARDS = Duration.ofSeconds(4);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private ClusterOnS3 cluster;
     private FakeClocks clocks;
 
     @Test
     void clocksJumpAndNobodyLosesAPartition() throws Exception {
-        Optional<String> refusal = FakeClocks.refusal();
-        if (refusal.isPresent()) {
-            LoggerFactory.getLogger(ClockST.class).warn(refusal.get());
-            Assumptions.abort(refusal.get());
+        Optional<String> rejection = FakeClocks.rejection();
+        if (rejection.isPresent()) {
+            LoggerFactory.getLogger(ClockST.class).warn(rejection.get());
+            Assumptions.abort(rejection.get());
         }
-        clocks = FakeClocks.in(folder.resolve("clocks"));
-        cluster = ClusterOnS3.start(folder, 3, Map.of(), "127.0.0.1", plan -> plan.with(clocks));
+        clocks = FakeClocks.in(directory.resolve("clocks"));
+        cluster = ClusterOnS3.start(directory, 3, Map.of(), "127.0.0.1", plan -> plan.with(clocks));
         try {
             int controller = cluster.controller();
             List<Integer> others = cluster.nodes().ids().stream()
@@ -93,12 +93,12 @@ class ClockST {
                 probe.acknowledged() - acknowledgedBefore,
                 lastTime(id),
                 Instant.now(),
-                probe.refusals());
+                probe.rejections());
         assertThat(worstMs).isLessThan(BOUND_MS);
         assertThat(leaders()).as("who leads what").isEqualTo(leadersBefore);
     }
 
-    /** Its next process knows nothing of the store's time, and is refused until it does. */
+    /** The store rejects the new process's requests until the process has learned the store's time. */
     private void killAndStart(int id) throws Exception {
         cluster.nodes().kill(id);
         long killedNanos = System.nanoTime();

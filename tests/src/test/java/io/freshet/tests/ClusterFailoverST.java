@@ -44,13 +44,13 @@ class ClusterFailoverST {
     private static final long DETECTED_BY_THE_NEXT_MS = DETECTED_MS + 3 * 2_000;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ClusterOnS3 cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ClusterOnS3.start(folder, 3, Map.of());
+        cluster = ClusterOnS3.start(directory, 3, Map.of());
     }
 
     @AfterAll
@@ -150,7 +150,7 @@ class ClusterFailoverST {
     }
 
     @Test
-    void aStoppedBrokerAcknowledgesNothingAndComesBackByItself(TestInfo test) throws Exception {
+    void aStoppedBrokerAcknowledgesNothingAndThenRecoversAutomatically(TestInfo test) throws Exception {
         int victim = otherThanController();
         List<TopicPartition> partitions = cluster.createTopicOn("stopped", 4, victim);
         DurableWriters writers = startWriters(partitions);
@@ -173,8 +173,8 @@ class ClusterFailoverST {
             long resumedNanos = System.nanoTime();
             cluster.nodes().resume(victim);
             int acknowledgedLate = 0;
-            for (Future<RecordMetadata> answer : late) {
-                acknowledgedLate += isAcknowledged(answer) ? 1 : 0;
+            for (Future<RecordMetadata> response : late) {
+                acknowledgedLate += isAcknowledged(response) ? 1 : 0;
             }
             cluster.awaitWhole();
             report(
@@ -237,7 +237,7 @@ class ClusterFailoverST {
                     atExpiry - atKill,
                     survivors.size(),
                     after - atExpiry,
-                    probe.refusals(),
+                    probe.rejections(),
                     (restartedNanos - killedNanos) / 1_000_000,
                     writers.acknowledgements().worstMs(all, restartedNanos));
             assertThat(atExpiry - atKill).isPositive();
@@ -276,7 +276,7 @@ class ClusterFailoverST {
                             + " %d ms after its return, all that waited was acknowledged %d ms after it",
                     (backNanos - goneNanos) / 1_000_000,
                     meanwhile,
-                    probe.refusals(),
+                    probe.rejections(),
                     probe.acknowledgements().worstMs(all, backNanos),
                     writers.acknowledgements().worstMs(all, backNanos));
             assertThat(meanwhile).isZero();
@@ -358,7 +358,7 @@ class ClusterFailoverST {
         return new ProducerRecord<>(partition.topic(), partition.partition(), null, value);
     }
 
-    /** Sends at once, and waits for the answer of the one it sent to however long that takes. */
+    /** A producer that sends immediately, and waits indefinitely for that broker's response. */
     private static KafkaProducer<byte[], byte[]> stubbornProducer() {
         return cluster.clients()
                 .producer(Map.of(
@@ -370,9 +370,9 @@ class ClusterFailoverST {
                         "delivery.timeout.ms", "60000"));
     }
 
-    private static boolean isAcknowledged(Future<RecordMetadata> answer) throws Exception {
+    private static boolean isAcknowledged(Future<RecordMetadata> response) throws Exception {
         try {
-            answer.get(70, TimeUnit.SECONDS);
+            response.get(70, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
             return false;

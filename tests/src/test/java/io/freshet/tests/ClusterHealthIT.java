@@ -39,7 +39,7 @@ class ClusterHealthIT {
     private static final String BUCKET = "health";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -57,7 +57,7 @@ class ClusterHealthIT {
 
     @Test
     void aBrokerThatAloneCannotReachTheStoreReleasesItsPartitionsAndReturns() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings = settings(Map.of(
@@ -68,7 +68,7 @@ class ClusterHealthIT {
                     "storage.upload.interval.ms",
                     "2000"));
             try (BrokersInOneProcess cluster = new BrokersInOneProcess(
-                    folder.resolve("cluster"),
+                    directory.resolve("cluster"),
                     3,
                     settings,
                     Map.of(),
@@ -111,13 +111,13 @@ class ClusterHealthIT {
 
     @Test
     void aBrokerThatAloneCannotReachTwoExpressStoresReleasesItsPartitions() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             String proxied = useThrough(s3, proxy);
             String direct = s3.uri(BUCKET);
             Map<String, String> settings = settings(Map.of("storage.isolation.timeout.ms", "2000"));
-            try (BrokersInOneProcess cluster =
-                    new BrokersInOneProcess(folder.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
+            try (BrokersInOneProcess cluster = new BrokersInOneProcess(
+                    directory.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
                         String faulty = node.id() == 3 ? proxied : direct;
                         return Map.of(
                                 "wal.lanes",
@@ -150,13 +150,13 @@ class ClusterHealthIT {
 
     @Test
     void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings =
                     settings(Map.of("storage.isolation.timeout.ms", "1000", "controlled.shutdown.timeout.ms", "1000"));
             try (BrokersInOneProcess cluster = new BrokersInOneProcess(
-                            folder.resolve("cluster"),
+                            directory.resolve("cluster"),
                             3,
                             settings,
                             Map.of(),
@@ -197,7 +197,7 @@ class ClusterHealthIT {
     void theConsoleWarnsOfBlockWalsAndANodeWithoutAQuorumIsLiveButNotReady() throws Exception {
         Map<String, String> settings =
                 settings(Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "25165824"));
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(folder, 3, settings)) {
+        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 3, settings)) {
             BrokerServer survivor = cluster.server(1);
             await().atMost(TIMEOUT)
                     .until(() -> get(survivor, "/api/cluster")

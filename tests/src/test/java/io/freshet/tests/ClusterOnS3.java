@@ -48,19 +48,19 @@ final class ClusterOnS3 implements AutoCloseable {
     }
 
     /** Starts {@code brokers} nodes, of which the first three vote, and waits until they serve. */
-    static ClusterOnS3 start(Path folder, int brokers, Map<String, String> settings) throws Exception {
-        return start(folder, brokers, settings, "127.0.0.1", plan -> plan);
+    static ClusterOnS3 start(Path directory, int brokers, Map<String, String> settings) throws Exception {
+        return start(directory, brokers, settings, "127.0.0.1", plan -> plan);
     }
 
     /** The same, with the store at {@code storeHost} and nodes that are {@code placed} elsewhere than on the loopback interface. */
     static ClusterOnS3 start(
-            Path folder,
+            Path directory,
             int brokers,
             Map<String, String> settings,
             String storeHost,
             UnaryOperator<Cluster.Plan> placed)
             throws Exception {
-        S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET, storeHost);
+        S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET, storeHost);
         try {
             Map<String, String> all = new HashMap<>();
             all.put("storage.uri", s3.uri(BUCKET));
@@ -68,7 +68,7 @@ final class ClusterOnS3 implements AutoCloseable {
             all.putAll(settings);
             long beginNanos = System.nanoTime();
             Cluster cluster = Cluster.start(placed.apply(new Cluster.Plan(
-                    FreshetProcess.distribution(), folder.resolve("fleet"), brokers, all, s3.credentials())));
+                    FreshetProcess.distribution(), directory.resolve("fleet"), brokers, all, s3.credentials())));
             System.out.printf("%d brokers serve after %d ms%n", brokers, msSince(beginNanos));
             return new ClusterOnS3(s3, cluster);
         } catch (IOException | RuntimeException | InterruptedException e) {
@@ -133,7 +133,7 @@ final class ClusterOnS3 implements AutoCloseable {
                 .toList();
     }
 
-    /** Brokers that clients are told of; none while nobody answers. */
+    /** The brokers in the client metadata; empty if no broker responds. */
     List<Integer> seenBrokers() throws InterruptedException {
         try {
             return admin.describeCluster().nodes().get(1, TimeUnit.SECONDS).stream()
@@ -144,7 +144,7 @@ final class ClusterOnS3 implements AutoCloseable {
         }
     }
 
-    /** Waits until clients are told of none of {@code dead} any more; the time since then, in ms. */
+    /** Waits until the client metadata lists none of {@code dead}, and returns the milliseconds since {@code sinceNanos}. */
     long awaitFenced(List<Integer> dead, long sinceNanos) throws InterruptedException {
         while (true) {
             List<Integer> seen = seenBrokers();
@@ -172,7 +172,7 @@ final class ClusterOnS3 implements AutoCloseable {
         return REVOKED.matcher(cluster.log(node)).results().count();
     }
 
-    /** Waits until all nodes that should run are ready, and clients are told of all brokers. */
+    /** Waits until all nodes that should be running are ready and the client metadata lists all brokers. */
     void awaitWhole() throws IOException {
         cluster.awaitReady();
         Awaitility.await("all brokers are seen")

@@ -13,7 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Deaths that need clusters of their own: two of five brokers at once, a controller that says nothing, and a broker whose WAL nobody else can read. */
+/**
+ * Failures that need dedicated clusters: two of five brokers at once, an unresponsive controller, and a broker whose WAL no other broker
+ * can read.
+ */
 @Slow.Cluster
 @RunsAlone
 class ClusterRecoveryST {
@@ -22,12 +25,12 @@ class ClusterRecoveryST {
     private static final long WRITABLE_MS = 15_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     @LongRun
     void twoOfFiveBrokersDieAtOnceAndAreRecoveredSideBySide() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 5, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
             killAtOnce(cluster, List.of(4, 5)); // not voters: no election comes between
         }
     }
@@ -35,7 +38,7 @@ class ClusterRecoveryST {
     @Test
     @LongRun
     void theControllerDiesAtTheMomentOfAnotherBroker() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 5, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
             killAtOnce(cluster, List.of(cluster.controller(), 5));
         }
     }
@@ -66,11 +69,13 @@ class ClusterRecoveryST {
         assertThat(cluster.fenced()).containsExactlyInAnyOrderElementsOf(dead);
     }
 
-    /** It keeps its connections and says nothing; brokers 4 and 5 have no vote, so nobody tells them who was elected. */
+    /**
+     * The controller keeps its connections but does not respond. Brokers 4 and 5 are observers, so they are not notified of the new leader.
+     */
     @Test
     @LongRun
     void brokersFindTheNextControllerWhenOneIsStopped() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 5, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
             DurableWriters writers = startWriters(cluster, cluster.createTopic("stopped", 20));
             writers.awaitProgress();
             int controller = cluster.controller();
@@ -91,7 +96,7 @@ class ClusterRecoveryST {
     @LongRun
     void aBlockWalWaitsForItsBroker() throws Exception {
         try (ClusterOnS3 cluster = ClusterOnS3.start(
-                folder, 3, Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "67108864"))) {
+                directory, 3, Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "67108864"))) {
             List<TopicPartition> partitions = cluster.createTopic("block", 12);
             DurableWriters writers = startWriters(cluster, partitions);
             writers.awaitProgress();
@@ -142,8 +147,8 @@ class ClusterRecoveryST {
                 "wal.lanes", "block",
                 "wal.lane", "block",
                 "wal.capacity.bytes", "67108864",
-                "wal.takeover.path", folder.resolve("shared-{broker}.wal").toString());
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 3, settings)) {
+                "wal.takeover.path", directory.resolve("shared-{broker}.wal").toString());
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 3, settings)) {
             List<TopicPartition> partitions = cluster.createTopic("shared", 12);
             DurableWriters writers = startWriters(cluster, partitions);
             writers.awaitProgress();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A gigabyte written, all memory given up (the server restarts, the page cache is dropped), and read back byte for byte, from a
- * folder and from S3. Size: {@code -Dfreshet.cold.mib} (1024).
+ * Writes a gigabyte, clears all caches by restarting the server and dropping the page cache, and verifies every byte, from a directory and
+ * from S3. Size: {@code -Dfreshet.cold.mib} (1024).
  */
 @Slow.Storage
 @RunsAlone
@@ -37,23 +37,23 @@ class ColdReadST {
     private final long records = Long.getLong("freshet.cold.mib", 1024) * MIB / VALUE_BYTES;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void fromAFolder() throws Exception {
-        writeRestartAndRead("file", folder.resolve("data/objects"), Map.of());
+    void fromADirectory() throws Exception {
+        writeRestartAndRead("file", directory.resolve("data/objects"), Map.of());
     }
 
     @Test
     void fromS3() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), "cold")) {
-            writeRestartAndRead("s3", folder.resolve("s3"), s3.credentials(), "--bucket", s3.uri("cold"));
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "cold")) {
+            writeRestartAndRead("s3", directory.resolve("s3"), s3.credentials(), "--bucket", s3.uri("cold"));
         }
     }
 
     private void writeRestartAndRead(String name, Path objects, Map<String, String> environment, String... options)
             throws Exception {
-        try (FreshetProcess server = FreshetProcess.start(folder.resolve("data"), environment, options)) {
+        try (FreshetProcess server = FreshetProcess.start(directory.resolve("data"), environment, options)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("cold", PARTITIONS, Map.of());
             long begin = System.nanoTime();

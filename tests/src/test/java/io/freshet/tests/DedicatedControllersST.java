@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three controllers and three brokers that keep only the manifests of what they lead: whoever compacts, sweeps, deletes, trims or
- * verifies has to ask for the rest.
+ * Three controllers, and three brokers that keep only the manifests of the partitions that they lead. Compaction, sweeping, deletion,
+ * trimming and verification must fetch the others.
  */
 @Slow.Cluster
 @LongRun
@@ -61,7 +61,7 @@ class DedicatedControllersST {
             Map.entry("offsets.topic.num.partitions", "3"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Random random = new Random(SEED);
     private final HttpClient http = HttpClient.newHttpClient();
@@ -69,10 +69,10 @@ class DedicatedControllersST {
     @Test
     void nothingIsLostAndEverythingIsTidiedUpByBrokersThatKeepAPart() throws Exception {
         try (Cluster cluster = Cluster.startWithControllers(
-                        FreshetProcess.distribution(), folder.resolve("fleet"), 3, SETTINGS, Map.of());
+                        FreshetProcess.distribution(), directory.resolve("fleet"), 3, SETTINGS, Map.of());
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             Clients clients = new Clients(cluster.bootstrap());
-            Path orphan = folder.resolve("fleet/objects").resolve(ObjectKeys.dataKey(ORPHAN));
+            Path orphan = directory.resolve("fleet/objects").resolve(ObjectKeys.dataKey(ORPHAN));
             Files.createDirectories(orphan.getParent());
             Files.writeString(orphan, "of an upload that was never committed");
             createTopic(admin, "kept", PARTITIONS, Map.of());
@@ -213,9 +213,9 @@ class DedicatedControllersST {
 
     private static void sizes(Cluster cluster) throws IOException {
         for (int id : cluster.ids()) {
-            try (Stream<Path> folders = Files.list(cluster.dataDirectory(id))) {
-                for (Path tables : folders.filter(
-                                path -> path.getFileName().toString().endsWith("manifests"))
+            try (Stream<Path> directories = Files.list(cluster.dataDirectory(id))) {
+                for (Path tables : directories
+                        .filter(path -> path.getFileName().toString().endsWith("manifests"))
                         .toList()) {
                     System.out.println("node " + id + ": " + tables.getFileName() + " has " + bytes(tables) + " bytes");
                     boolean isBroker = cluster.brokerIds().contains(id);
@@ -237,8 +237,8 @@ class DedicatedControllersST {
         return false;
     }
 
-    private static long bytes(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static long bytes(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
                     .mapToLong(file -> file.toFile().length())
                     .sum();

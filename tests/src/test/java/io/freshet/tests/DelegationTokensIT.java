@@ -36,7 +36,7 @@ class DelegationTokensIT {
     private static final String MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule required";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static SmallServer server;
 
@@ -49,7 +49,7 @@ class DelegationTokensIT {
         values.put("delegation.token.secret.key", "the same on all nodes");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         values.put("super.users", "User:ANONYMOUS;User:alice");
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
         ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(0)))) {
             admin.alterUserScramCredentials(List.of(
@@ -72,15 +72,15 @@ class DelegationTokensIT {
     }
 
     private static Admin user(String name) {
-        return login("username=\"" + name + "\" password=\"" + name + "s secret\"");
+        return authenticate("username=\"" + name + "\" password=\"" + name + "s secret\"");
     }
 
     private static Admin holder(DelegationToken token) {
-        return login("username=\"" + token.tokenInfo().tokenId() + "\" password=\"" + token.hmacAsBase64String()
+        return authenticate("username=\"" + token.tokenInfo().tokenId() + "\" password=\"" + token.hmacAsBase64String()
                 + "\" tokenauth=\"true\"");
     }
 
-    private static Admin login(String who) {
+    private static Admin authenticate(String who) {
         return Admin.create(Map.of(
                 "bootstrap.servers",
                 address(1),
@@ -93,7 +93,7 @@ class DelegationTokensIT {
     }
 
     @Test
-    void aTokenLogsInAsItsOwnerUntilItEnds() throws Exception {
+    void aTokenAuthenticatesAsItsOwnerUntilItEnds() throws Exception {
         DelegationToken token;
         try (Admin alice = user("alice")) {
             token = alice.createDelegationToken().delegationToken().get();
@@ -118,10 +118,10 @@ class DelegationTokensIT {
                             .get())
                     .hasCauseInstanceOf(DelegationTokenNotFoundException.class);
         }
-        assertRefused(token);
+        assertRejected(token);
     }
 
-    private static void assertRefused(DelegationToken token) {
+    private static void assertRejected(DelegationToken token) {
         try (Admin program = holder(token)) {
             assertThatThrownBy(() -> program.describeCluster().clusterId().get())
                     .hasCauseInstanceOf(SaslAuthenticationException.class);
@@ -129,7 +129,7 @@ class DelegationTokensIT {
     }
 
     @Test
-    void aTokenWhoseTimeIsOverIsRefused() throws Exception {
+    void aTokenWhoseTimeIsOverIsRejected() throws Exception {
         try (Admin alice = user("alice")) {
             DelegationToken token =
                     alice.createDelegationToken().delegationToken().get();
@@ -140,12 +140,12 @@ class DelegationTokensIT {
                     .atMost(Duration.ofSeconds(10))
                     .until(() -> alice.describeDelegationToken().delegationTokens().get().stream()
                             .noneMatch(token::equals));
-            assertRefused(token);
+            assertRejected(token);
         }
     }
 
     @Test
-    void othersNeedRightsOrToBeRenewers() throws Exception {
+    void othersNeedPermissionsOrToBeRenewers() throws Exception {
         KafkaPrincipal bob = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "bob");
         try (Admin alice = user("alice");
                 Admin bobs = user("bob")) {

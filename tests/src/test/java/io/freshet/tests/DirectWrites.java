@@ -20,17 +20,17 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Writes to one partition at one broker, record by record, whatever that broker and the metadata say about who leads it: a client that
- * does not look around. One thread.
+ * Produces single records to one partition on a fixed broker, ignoring all leadership information from that broker and from the metadata.
+ * Single-threaded.
  */
 final class DirectWrites implements AutoCloseable {
     private static final short VERSION = 9;
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration RESPONSE = Duration.ofSeconds(2);
     private static final long PAUSE_NANOS = 10_000_000;
 
     private final String bootstrap;
     private final TopicPartition partition;
-    private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Response> responses = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean isClosed;
 
@@ -42,7 +42,7 @@ final class DirectWrites implements AutoCloseable {
     }
 
     /** What came of one record. */
-    record Answer(String value, long sentNanos, long offset, Errors error) {
+    record Response(String value, long sentNanos, long offset, Errors error) {
         boolean isAcknowledged() {
             return error == Errors.NONE;
         }
@@ -61,57 +61,60 @@ final class DirectWrites implements AutoCloseable {
     /** Those acknowledged so far, by offset. */
     Map<Long, String> acknowledged() {
         Map<Long, String> values = new TreeMap<>();
-        answers.stream().filter(Answer::isAcknowledged).forEach(answer -> values.put(answer.offset(), answer.value()));
+        responses.stream()
+                .filter(Response::isAcknowledged)
+                .forEach(response -> values.put(response.offset(), response.value()));
         return values;
     }
 
     /** How many of those sent at {@code sinceNanos} or later have been acknowledged. */
     long acknowledgedSince(long sinceNanos) {
-        return answers.stream()
-                .filter(answer -> answer.isAcknowledged() && answer.sentNanos() - sinceNanos >= 0)
+        return responses.stream()
+                .filter(response -> response.isAcknowledged() && response.sentNanos() - sinceNanos >= 0)
                 .count();
     }
 
     /** When the last one was sent that has been acknowledged, in ms after {@code sinceNanos}; 0 if none has since. */
     long lastAcknowledgedMs(long sinceNanos) {
-        return answers.stream()
-                .filter(Answer::isAcknowledged)
-                .mapToLong(answer -> (answer.sentNanos() - sinceNanos) / 1_000_000)
+        return responses.stream()
+                .filter(Response::isAcknowledged)
+                .mapToLong(response -> (response.sentNanos() - sinceNanos) / 1_000_000)
                 .filter(ms -> ms > 0)
                 .max()
                 .orElse(0);
     }
 
     /** The errors of those sent at {@code sinceNanos} or later, and how often they came. */
-    Map<Errors, Integer> refusedSince(long sinceNanos) {
+    Map<Errors, Integer> rejectedSince(long sinceNanos) {
         Map<Errors, Integer> counts = new TreeMap<>();
-        answers.stream()
-                .filter(answer -> !answer.isAcknowledged() && answer.sentNanos() - sinceNanos >= 0)
-                .forEach(answer -> counts.merge(answer.error(), 1, Integer::sum));
+        responses.stream()
+                .filter(response -> !response.isAcknowledged() && response.sentNanos() - sinceNanos >= 0)
+                .forEach(response -> counts.merge(response.error(), 1, Integer::sum));
         return counts;
     }
 
     private void run() {
         int number = 0;
         while (!isClosed) {
-            try (DirectConnection connection = new DirectConnection(bootstrap, ANSWER)) {
+            try (DirectConnection connection = new DirectConnection(bootstrap, RESPONSE)) {
                 while (!isClosed) {
                     write(connection, "direct " + ++number); // shorter than what writers write
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             } catch (IOException e) {
-                LockSupport.parkNanos(PAUSE_NANOS); // what was sent last stays without an answer
+                LockSupport.parkNanos(PAUSE_NANOS); // the last request gets no response
             }
         }
     }
 
     private void write(DirectConnection connection, String value) throws IOException {
         long sentNanos = System.nanoTime();
-        ProduceResponseData response = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, VERSION, request(value));
+        ProduceResponseData response =
+                (ProduceResponseData) connection.sendRequest(ApiKeys.PRODUCE, VERSION, request(value));
         response.responses()
                 .forEach(topic -> topic.partitionResponses()
-                        .forEach(each -> answers.add(
-                                new Answer(value, sentNanos, each.baseOffset(), Errors.forCode(each.errorCode())))));
+                        .forEach(each -> responses.add(
+                                new Response(value, sentNanos, each.baseOffset(), Errors.forCode(each.errorCode())))));
     }
 
     private ApiMessage request(String value) {
@@ -124,7 +127,7 @@ final class DirectWrites implements AutoCloseable {
                                 Compression.NONE, new SimpleRecord(value.getBytes(StandardCharsets.UTF_8)))))));
         return new ProduceRequestData()
                 .setAcks((short) -1)
-                .setTimeoutMs((int) ANSWER.toMillis())
+                .setTimeoutMs((int) RESPONSE.toMillis())
                 .setTopicData(topics);
     }
 

@@ -12,14 +12,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What tests do to folders. */
 final class Directories {
     private Directories() {}
 
-    /** Deletes a folder and all that is in it. */
-    static void delete(Path folder) throws IOException {
+    /** Deletes a directory recursively. */
+    static void delete(Path directory) throws IOException {
         List<Path> all;
-        try (Stream<Path> found = Files.walk(folder)) {
+        try (Stream<Path> found = Files.walk(directory)) {
             all = found.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : all) {
@@ -28,8 +27,8 @@ final class Directories {
     }
 
     /**
-     * Copies a folder while its server runs: what a crash would leave, since each file is written so that it can be read after one.
-     * Files that vanish meanwhile are left out.
+     * Copies a directory while its server is running. The result is equivalent to a crash, because every file is written to be readable
+     * after one. Files that are deleted during the copy are skipped.
      */
     static void copyAlive(Path from, Path to) throws IOException {
         for (Path path : walkAlive(from)) {

@@ -23,11 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 
 /**
- * Idempotent producers that never stop trying, and the proof of what they were told: what was acknowledged is read back once,
- * in order, byte for byte; what was not is read at most once. Used by one thread.
+ * Idempotent producers that retry indefinitely, and a check of their results: acknowledged records are read back exactly once, in order and
+ * unchanged, and other records at most once. Not thread-safe.
  */
 final class DurableWriters {
-    private static final int LEAST_BYTES = 20;
+    private static final int MIN_BYTES = 20;
 
     private final Clients clients;
     private final List<TopicPartition> partitions;
@@ -57,7 +57,7 @@ final class DurableWriters {
                 partitions.stream().mapToInt(TopicPartition::partition).max().orElse(0) + 1);
     }
 
-    /** When which partition (all must be of one topic) has answered its writers. */
+    /** The times at which each partition acknowledged writes. All partitions must belong to one topic. */
     FirstAcknowledgements acknowledgements() {
         return seen;
     }
@@ -141,7 +141,7 @@ final class DurableWriters {
         long expectedOffset = 0;
         for (ConsumerRecord<byte[], byte[]> record : records) {
             assertThat(record.offset()).as("offsets are dense in %s", partition).isEqualTo(expectedOffset++);
-            if (record.value().length < LEAST_BYTES) {
+            if (record.value().length < MIN_BYTES) {
                 continue;
             }
             long name = Writer.nameOf(record.value());
@@ -202,7 +202,7 @@ final class DurableWriters {
         private void run() {
             for (long sequence = 0; running.get(); sequence++) {
                 long name = ((long) id << 48) | sequence;
-                byte[] value = new byte[LEAST_BYTES + random.nextInt(2000)];
+                byte[] value = new byte[MIN_BYTES + random.nextInt(2000)];
                 random.nextBytes(value);
                 ByteBuffer buffer = ByteBuffer.wrap(value).putLong(0, name);
                 buffer.putInt(value.length - 4, checksum(value));

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Real files whose writes fail as told. Safe for use by many threads. */
+/** Real files with injected write failures. Thread-safe. */
 final class FaultyDevices implements WalDevices {
     enum Fault {
         NONE("", 0),
@@ -17,7 +17,7 @@ final class FaultyDevices implements WalDevices {
         REFUSED("Input/output error", 0),
         /** Half of it reaches the disk. */
         TORN("Input/output error", 0.5),
-        /** All of it reaches the disk, but the flush fails: nobody knows. */
+        /** All data reaches the disk, but the flush fails, so the outcome is unknown to the writer. */
         FLUSH_FAILED("Input/output error", 1),
         FULL("No space left on device", 0);
 

@@ -11,21 +11,56 @@ import java.util.Set;
 
 /** The classes of the broker that a feature may use: those that the public signatures of {@link FeatureDefinition} lead to, and some helpers. */
 final class FeatureInterface {
-    /** Classes that give no access to a broker's state. */
-    private static final Set<String> HELPERS = Set.of();
+    /** Utilities and building blocks that work only on what their caller passes. */
+    private static final Set<String> HELPERS = Set.of(
+            "AsyncResponses",
+            "AuditLog",
+            "ClientPatterns",
+            "DelegatingRequest",
+            "DeleteRecordsHandler",
+            "DescribeProducersHandler",
+            "FillerBatches",
+            "IcebergErrors",
+            "InternalCall",
+            "InternalGroups",
+            "KafkaErrors",
+            "KafkaTime",
+            "LeaderHints",
+            "LedPartitions",
+            "ListOffsetsHandler",
+            "OffsetForLeaderEpochHandler",
+            "ProducePart",
+            "RejectedBatch",
+            "RequestTimeouts",
+            "Secrets",
+            "UserQuotas");
 
     private FeatureInterface() {}
 
     static Set<JavaClass> types(JavaClasses product) {
         Set<JavaClass> visible = new HashSet<>();
-        product.stream().filter(type -> type.isEquivalentTo(FeatureDefinition.class) || type.getPackageName().equals(Feature.class.getPackageName()) || HELPERS.contains(type.getSimpleName())).forEach(type -> add(type, visible));
-        product.stream().filter(type -> type.getEnclosingClass().filter(visible::contains).isPresent()).forEach(type -> add(type, visible));
+        product.stream()
+                .filter(type -> type.isEquivalentTo(FeatureDefinition.class)
+                        || type.getPackageName().equals(Feature.class.getPackageName())
+                        || HELPERS.contains(type.getSimpleName()))
+                .forEach(type -> add(type, visible));
+        product.stream()
+                .filter(type ->
+                        type.getEnclosingClass().filter(visible::contains).isPresent())
+                .forEach(type -> add(type, visible));
         return visible;
     }
 
     private static void add(JavaClass type, Set<JavaClass> visible) {
-        if (!ModuleGraph.moduleOf(type).equals("broker") || !type.getModifiers().contains(JavaModifier.PUBLIC) || !visible.add(type)) { return; }
+        if (!ModuleGraph.moduleOf(type).equals("broker")
+                || !type.getModifiers().contains(JavaModifier.PUBLIC)
+                || !visible.add(type)) {
+            return;
+        }
         type.getAllRawInterfaces().forEach(parent -> add(parent, visible));
-        type.getMethods().stream().filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC)).flatMap(method -> method.getAllInvolvedRawTypes().stream()).forEach(used -> add(used, visible));
+        type.getMethods().stream()
+                .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
+                .flatMap(method -> method.getAllInvolvedRawTypes().stream())
+                .forEach(used -> add(used, visible));
     }
 }

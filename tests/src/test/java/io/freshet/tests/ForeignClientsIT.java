@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients in other languages, run as their users run them: tests/clients holds the scripts. A client that is not installed
- * is reported as skipped with the package to install; CI installs all of them and refuses skips.
+ * Runs non-Java clients as their users do, with the scripts in tests/clients. A client that is not installed is reported as skipped, with
+ * the package to install. CI installs all of them and fails on skips.
  */
 @Slow.Tools
 class ForeignClientsIT {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static FreshetProcess server;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         server = FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--override=storage.upload.interval.ms=1000",
                 "--override=group.initial.rebalance.delay.ms=0");
     }

@@ -78,11 +78,11 @@ public final class FreshetProcess implements AutoCloseable {
             return Path.of(configured).toAbsolutePath().normalize();
         }
         try (Stream<Path> outer = Files.list(Path.of("..", "bin", "target"))) {
-            Path made = outer.filter(Files::isDirectory)
-                    .filter(folder -> folder.getFileName().toString().startsWith("freshet-"))
+            Path created = outer.filter(Files::isDirectory)
+                    .filter(directory -> directory.getFileName().toString().startsWith("freshet-"))
                     .findFirst()
                     .orElseThrow(() -> new IllegalStateException("No distribution; run mvn package first"));
-            try (Stream<Path> inner = Files.list(made)) {
+            try (Stream<Path> inner = Files.list(created)) {
                 return inner.findFirst().orElseThrow().toAbsolutePath().normalize();
             }
         } catch (IOException e) {
@@ -161,7 +161,7 @@ public final class FreshetProcess implements AutoCloseable {
         return process.children().filter(FreshetProcess::isTableWriter).findFirst();
     }
 
-    /** False for one that has ended, even if nobody has collected its exit code. */
+    /** Returns false for a process that has exited, even if it has not been reaped. */
     public static boolean isTableWriter(ProcessHandle process) {
         return process.info().commandLine().orElse("").endsWith(WriterMain.class.getName());
     }
@@ -188,7 +188,7 @@ public final class FreshetProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        List<ProcessHandle> nodes = process.descendants().toList(); // of a fleet
+        List<ProcessHandle> nodes = process.descendants().toList(); // of a cluster
         process.destroyForcibly();
         nodes.forEach(ProcessHandle::destroyForcibly);
         try {
@@ -199,8 +199,8 @@ public final class FreshetProcess implements AutoCloseable {
     }
 
     /**
-     * A port that nobody listens on, nor on those after it, which the other nodes of a cluster take. It is below those that systems give to
-     * outgoing connections: one of these could else take it before the server does.
+     * Returns a free port that is followed by free ports for the other nodes of a cluster. It is below the ephemeral range, because an
+     * outgoing connection could otherwise take it before the server does.
      */
     static int freePort() throws IOException {
         for (int tried = 0; tried < PORTS; tried += PORTS_EACH) {

@@ -20,11 +20,11 @@ class GivenCredentialsIT {
     private static final String FILE = "s3://lake/topics/orders/data/a.parquet";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void filesAreWrittenReadListedAndDeletedWithThem() throws Exception {
-        try (S3Server server = S3Server.start(folder, "lake");
+        try (S3Server server = S3Server.start(directory, "lake");
                 ClientFiles files = new ClientFiles()) {
             Map<String, String> fromCatalog = new HashMap<>(Map.of(
                     "s3.endpoint",

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import java.util.List;
 
 /**
- * A request to every HTTP route, with the status that each caller gets on the server of {@link HttpRightsIT}. No request changes anything: those
+ * A request to every HTTP route, with the status that each caller gets on the server of {@link HttpPermissionsIT}. No request changes anything: those
  * that pass authorization refer to something that does not exist.
  */
 final class HttpRouteRows {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.authentication.NodeSecurity;
@@ -13,14 +13,14 @@ import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.http.HttpGate;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.ConsoleServer;
 import io.freshet.http.HealthSource;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebResponse;
 import io.freshet.http.WebTls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The HTTP listener with TLS, as commands and other clients find it. Behind it is one page, which says who asks. */
+/** Tests the HTTP listener with TLS from commands and other clients. It serves one endpoint, which returns the caller's identity. */
 @Slow.Security
 class HttpTlsIT {
     private static final String PREFIX = "listener.name.http.";
@@ -68,7 +68,7 @@ class HttpTlsIT {
     };
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Certificates certificates;
     private static Path good;
@@ -81,7 +81,7 @@ class HttpTlsIT {
 
     @BeforeAll
     static void certify() throws Exception {
-        certificates = new Certificates(folder.resolve("keys"));
+        certificates = new Certificates(directory.resolve("keys"));
         good = certificates.issue("server.p12", "CN=server", HERE, -1, 365);
     }
 
@@ -132,28 +132,29 @@ class HttpTlsIT {
             }
         };
         gate = new HttpGate(
-                io.freshet.broker.http.HttpLogin.AUTO,
+                io.freshet.broker.http.HttpAuthenticationMode.AUTO,
                 new HttpGate.Parts(1, Clock.system(), scheduler, Randomness.secure(), tls));
-        gate.serve(HttpMechanisms.none(), HttpTokenSettings.DEFAULT, Rights.ALL);
+        gate.serve(HttpMechanisms.none(), HttpTokenSettings.DEFAULT, Permissions.ALL);
         HttpRoutes routes = HttpRoutes.create(gate, () -> true);
         routes.get(
                 "/api/topics",
                 Permission.AUTHENTICATED,
                 call -> CompletableFuture.completedFuture(
-                        WebReply.text(200, "user " + call.request().visitor().user())));
+                        WebResponse.text(200, "user " + call.request().client().user())));
         server = ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", 0, engines), HEALTHY, routes.router());
     }
 
     /** As a command of this product asks that was given a file for Kafka's tools. */
     private HttpResponse<String> get(String path, String... settings) throws IOException, InterruptedException {
-        Path file = folder.resolve("client.properties");
+        Path file = directory.resolve("client.properties");
         Files.writeString(
                 file,
                 "ssl.truststore.type=PEM\nssl.truststore.location=" + certificates.trusted() + "\n"
                         + String.join("\n", settings));
-        HttpLogin login = HttpLogin.of(file);
-        HttpClient client = login.client(Duration.ofSeconds(10));
-        HttpRequest request = login.request("https://localhost:" + server.boundPort(), path)
+        HttpAuthenticationOptions authentication = HttpAuthenticationOptions.of(file);
+        HttpClient client = authentication.client(Duration.ofSeconds(10));
+        HttpRequest request = authentication
+                .request("https://localhost:" + server.boundPort(), path)
                 .timeout(Duration.ofSeconds(20))
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -175,7 +176,7 @@ class HttpTlsIT {
 
     @Test
     void aCertificateThatChangesOnDiskIsUsed() throws Exception {
-        Path replaced = Files.copy(good, folder.resolve("replaced.p12"));
+        Path replaced = Files.copy(good, directory.resolve("replaced.p12"));
         serve(keys("PKCS12", replaced));
         var before = serial();
         Path next = certificates.issue("next.p12", "CN=server", HERE, -1, 365);
@@ -189,7 +190,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void clientsSayWhatIsWrongWithACertificate() throws Exception {
+    void clientsReportWhatIsWrongWithACertificate() throws Exception {
         serve(keys("PKCS12", certificates.issue("old.p12", "CN=old", HERE, -9, 3)));
         assertThatThrownBy(() -> get("/readyz"))
                 .isInstanceOf(SSLHandshakeException.class)
@@ -202,7 +203,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void aCertificateIsALogin() throws Exception {
+    void aCertificateAuthenticates() throws Exception {
         Map<String, String> settings = keys("PKCS12", good);
         settings.put(PREFIX + "ssl.client.auth", "requested");
         settings.put(PREFIX + "ssl.truststore.type", "PEM");
@@ -236,7 +237,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void whoForgetsTlsIsTold() throws Exception {
+    void whoForgetsTlsIsNotified() throws Exception {
         serve(keys("PKCS12", good));
         try (Socket plain = new Socket("127.0.0.1", server.boundPort())) {
             plain.setSoTimeout(20_000);
@@ -249,7 +250,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void whatCannotWorkIsRefused() {
+    void whatCannotWorkIsRejected() {
         assertThatThrownBy(() -> open(Map.of()))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining("Set ssl.keystore.location or listener.name.http.ssl.keystore.location");

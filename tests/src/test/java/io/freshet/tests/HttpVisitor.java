@@ -9,11 +9,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Somebody at a broker's HTTP listener, who shows a password, a cookie, or nothing. */
+/** A client of a broker's HTTP listener that presents a password, a cookie, or no credentials. */
 record HttpVisitor(String address, String header, String value) {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-    /** Nobody if {@code user} is empty. */
+    /** Returns an anonymous client if {@code user} is empty. */
     static HttpVisitor as(String user, String password, String address) {
         String both = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         return new HttpVisitor(address, user.isEmpty() ? "X-Nobody" : "Authorization", "Basic " + both);
@@ -38,7 +38,7 @@ record HttpVisitor(String address, String header, String value) {
                 .method(method, HttpRequest.BodyPublishers.ofString(json));
     }
 
-    /** As the console's page does it, which a browser has loaded from {@code origin}. */
+    /** Logs in as the console does in a browser that loaded it from {@code origin}. */
     HttpResponse<String> logIn(String user, String password, String origin) throws IOException, InterruptedException {
         HttpRequest request = request(
                         "POST", "/api/login", "{\"user\": \"" + user + "\", \"password\": \"" + password + "\"}")

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Kafka's own Java client, as applications use it, against the packaged server. */
 class JavaClientST {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static FreshetProcess server;
     private static Clients clients;
@@ -56,7 +56,7 @@ class JavaClientST {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         server = FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--override=storage.upload.interval.ms=500",
                 "--override=log.retention.check.interval.ms=500",
                 "--override=storage.delete.grace.ms=100");

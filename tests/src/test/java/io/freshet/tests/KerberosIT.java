@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that log in by Kerberos, and get the rights of the name that the rules make of their principal. */
+/** Clients authenticate with Kerberos, and get the permissions of the name that the rules map their principal to. */
 @Tag("kerberos")
 @Slow.Security
 class KerberosIT {
@@ -27,7 +27,7 @@ class KerberosIT {
     private static final String CONFIGURATION = "java.security.krb5.conf";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static KerberosRealm realm;
     private static SmallServer server;
@@ -35,7 +35,7 @@ class KerberosIT {
     @BeforeAll
     static void start() throws Exception {
         KerberosRealm.assumeInstalled();
-        realm = KerberosRealm.start(folder.resolve("realm"));
+        realm = KerberosRealm.start(directory.resolve("realm"));
         System.setProperty(CONFIGURATION, realm.configuration().toString());
         Map<String, String> values = new HashMap<>();
         values.put("listeners", "PLAINTEXT://127.0.0.1:0,KERBEROS://localhost:0,CONTROLLER://127.0.0.1:0");
@@ -46,7 +46,7 @@ class KerberosIT {
         values.put("sasl.kerberos.service.name", "kafka");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         values.put("super.users", "User:ANONYMOUS;User:alice;User:erin");
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
     }
 
     @AfterAll
@@ -69,17 +69,17 @@ class KerberosIT {
                 + KerberosRealm.NAME + "\";";
     }
 
-    private static Admin client(String login) {
+    private static Admin client(String authentication) {
         return Admin.create(Map.of(
                 "bootstrap.servers", server.bootstrap().split(",")[1],
                 "security.protocol", "SASL_PLAINTEXT",
                 "sasl.mechanism", "GSSAPI",
                 "sasl.kerberos.service.name", "kafka",
-                "sasl.jaas.config", login));
+                "sasl.jaas.config", authentication));
     }
 
     @Test
-    void principalsGetTheRightsOfTheirNames() throws Exception {
+    void principalsGetThePermissionsOfTheirNames() throws Exception {
         NewTopic topic = new NewTopic("orders", 1, (short) 1);
         try (Admin bob = client(login("bob"))) {
             assertThatThrownBy(() -> bob.createTopics(List.of(topic)).all().get())
@@ -92,12 +92,12 @@ class KerberosIT {
     }
 
     @Test
-    void aServerWithoutAKeyIsToldHowToNameOne() {
+    void aServerWithoutAKeyExplainsHowToConfigureOne() {
         Map<String, String> values = new HashMap<>();
         values.put("listeners", "KERBEROS://localhost:0,CONTROLLER://127.0.0.1:0");
         values.put("listener.security.protocol.map", "KERBEROS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         values.put("listener.name.kerberos.sasl.enabled.mechanisms", "GSSAPI");
-        assertThatThrownBy(() -> SmallServer.start(folder.resolve("other"), 0, WalDevices.ofThisMachine(), values)
+        assertThatThrownBy(() -> SmallServer.start(directory.resolve("other"), 0, WalDevices.ofThisMachine(), values)
                         .close())
                 .hasMessageContainingAll("Listener KERBEROS", "listener.name.kerberos.gssapi.sasl.jaas.config=");
     }
@@ -133,7 +133,7 @@ class KerberosIT {
         Map<String, String> environment = new HashMap<>(realm.environment());
         environment.put("KRB5_CLIENT_KTNAME", realm.newKey("erin").toString());
         environment.put("KRB5CCNAME", "MEMORY:erin");
-        String logins = new ObjectMapper()
+        String authentications = new ObjectMapper()
                 .writeValueAsString(List.of(Map.of(
                         "name",
                         "erin",
@@ -150,7 +150,7 @@ class KerberosIT {
                         ForeignClients.recentPython(),
                         ForeignClients.SCRIPTS.resolve("logins.py").toString(),
                         "kafka-python",
-                        logins));
+                        authentications));
         assertThat(written.output()).as(written.errors()).contains("erin: written");
     }
 }

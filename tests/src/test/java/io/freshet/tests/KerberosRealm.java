@@ -22,12 +22,12 @@ final class KerberosRealm implements AutoCloseable {
     /** Where Debian has the programs that only administrators start. */
     private static final String PROGRAMS = "/usr/sbin/";
 
-    private final Path folder;
+    private final Path directory;
     private final int port;
     private final Process server;
 
-    private KerberosRealm(Path folder, int port) throws IOException, InterruptedException {
-        this.folder = folder;
+    private KerberosRealm(Path directory, int port) throws IOException, InterruptedException {
+        this.directory = directory;
         this.port = port;
         Files.writeString(configuration(), """
                 [libdefaults]
@@ -42,7 +42,7 @@ final class KerberosRealm implements AutoCloseable {
                     kdc = 127.0.0.1:%2$d
                   }
                 """.formatted(NAME, port));
-        Files.writeString(folder.resolve("kdc.conf"), """
+        Files.writeString(directory.resolve("kdc.conf"), """
                 [kdcdefaults]
                   kdc_listen = 127.0.0.1:%2$d
                   kdc_tcp_listen = 127.0.0.1:%2$d
@@ -51,11 +51,11 @@ final class KerberosRealm implements AutoCloseable {
                     database_name = %3$s/principal
                     key_stash_file = %3$s/stash
                   }
-                """.formatted(NAME, port, folder));
+                """.formatted(NAME, port, directory));
         run("kdb5_util", "create", "-s", "-r", NAME, "-P", "master secret");
         ProcessBuilder start = new ProcessBuilder(PROGRAMS + "krb5kdc", "-n")
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("krb5kdc.log").toFile());
+                .redirectOutput(directory.resolve("krb5kdc.log").toFile());
         start.environment().putAll(environment());
         this.server = start.start();
     }
@@ -70,18 +70,18 @@ final class KerberosRealm implements AutoCloseable {
         }
     }
 
-    static KerberosRealm start(Path folder) throws IOException, InterruptedException {
-        Files.createDirectories(folder);
+    static KerberosRealm start(Path directory) throws IOException, InterruptedException {
+        Files.createDirectories(directory);
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        KerberosRealm realm = new KerberosRealm(folder, port);
+        KerberosRealm realm = new KerberosRealm(directory, port);
         try {
             Awaitility.await("the Kerberos server listens")
                     .atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
-                    .until(realm::answers);
+                    .until(realm::responds);
             return realm;
         } catch (RuntimeException e) {
             realm.close();
@@ -89,7 +89,7 @@ final class KerberosRealm implements AutoCloseable {
         }
     }
 
-    private boolean answers() throws IOException {
+    private boolean responds() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         }
@@ -97,18 +97,18 @@ final class KerberosRealm implements AutoCloseable {
 
     /** The file that clients read, {@code krb5.conf}. */
     Path configuration() {
-        return folder.resolve("krb5.conf");
+        return directory.resolve("krb5.conf");
     }
 
     Map<String, String> environment() {
         return Map.of(
                 "KRB5_CONFIG", configuration().toString(),
-                "KRB5_KDC_PROFILE", folder.resolve("kdc.conf").toString());
+                "KRB5_KDC_PROFILE", directory.resolve("kdc.conf").toString());
     }
 
     /** Makes a principal and gives the file with its key. */
     Path newKey(String principal) throws IOException, InterruptedException {
-        Path key = folder.resolve(principal.replace('/', '-') + ".keytab");
+        Path key = directory.resolve(principal.replace('/', '-') + ".keytab");
         run("kadmin.local", "-r", NAME, "-q", "addprinc -randkey " + principal);
         run("kadmin.local", "-r", NAME, "-q", "ktadd -k " + key + " " + principal);
         assertThat(key).exists();

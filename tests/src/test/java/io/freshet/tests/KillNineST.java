@@ -21,7 +21,7 @@ class KillNineST {
     private static final String TOPIC = "survivors";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void acknowledgedRecordsSurviveKillNine() throws Exception {
@@ -30,7 +30,7 @@ class KillNineST {
         System.out.println("kill -9, " + rounds + " rounds, seed " + seed);
         Random random = new Random(seed);
         try (FreshetProcess server = FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--override=storage.upload.bytes=8388608",
                 "--override=storage.upload.interval.ms=1000")) {
             Clients clients = new Clients(server.bootstrap());

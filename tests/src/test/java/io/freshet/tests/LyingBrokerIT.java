@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The checker and its clients against a broker that breaks its promises: each lie is caught within a minute, and the truth is
- * not taken for a lie. Seed: {@code -Dfreshet.seed}.
+ * Runs the checker and its clients against a broker that violates its guarantees. Each violation must be detected within a minute, with no
+ * false positives. Seed: {@code -Dfreshet.seed}.
  */
 @Timeout(300)
 @Slow.Cluster
@@ -41,14 +41,14 @@ class LyingBrokerIT {
     private final long seed = Long.getLong("freshet.seed", 20261121);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void everyLieIsCaught() throws Exception {
         int port = FreshetProcess.freePort();
         try (LyingProxy proxy = LyingProxy.listen(seed, 0.02);
                 SmallServer server = SmallServer.start(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         port,
                         WalDevices.ofThisMachine(),
                         Map.of(
@@ -73,23 +73,23 @@ class LyingBrokerIT {
                     assertThat(tookMs).isLessThan(60_000);
                 }
             }
-            assertThat(server.hasGivenUp()).isFalse();
+            assertThat(server.hasFailed()).isFalse();
         }
     }
 
     private Checker.Verdict workThrough(LyingProxy proxy, Lie lie) throws Exception {
-        Path history = folder.resolve(lie + ".jsonl");
+        Path history = directory.resolve(lie + ".jsonl");
         Workload.Options options = new Workload.Options(
                 "127.0.0.1:" + proxy.port(), "lie-" + lie, 3, (short) 1, Map.of(), 500, 2, 3, 2, 5, seed, List.of());
         try (Workload workload = Workload.start(options, history)) {
-            long before = proxy.told();
-            proxy.tell(lie);
+            long before = proxy.reported();
+            proxy.report(lie);
             // A transaction that was lied to may be aborted later, and then nothing of it is missing.
             int enough = lie == Lie.TEAR_TRANSACTION ? 12 : 3;
             await().during(Duration.ofSeconds(2))
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> lie == Lie.NONE || proxy.told() >= before + enough);
-            proxy.tell(Lie.NONE);
+                    .until(() -> lie == Lie.NONE || proxy.reported() >= before + enough);
+            proxy.report(Lie.NONE);
             workload.finish(Duration.ofSeconds(5));
             return HistoryReader.check(history);
         }

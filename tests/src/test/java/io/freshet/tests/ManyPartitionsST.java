@@ -28,11 +28,11 @@ class ManyPartitionsST {
     private static final long LIMIT_MS = 10_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aThousandPartitions() throws Exception {
-        try (FreshetProcess server = FreshetProcess.start(folder.resolve("data"))) {
+        try (FreshetProcess server = FreshetProcess.start(directory.resolve("data"))) {
             Clients clients = new Clients(server.bootstrap());
             long begin = System.nanoTime();
             clients.createTopic("wide", PARTITIONS, Map.of());

@@ -111,7 +111,7 @@ class ManyProducersIT {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .until(
-                        () -> ((ProduceResponseData) leader.ask(ApiKeys.PRODUCE, (short) 9, request))
+                        () -> ((ProduceResponseData) leader.sendRequest(ApiKeys.PRODUCE, (short) 9, request))
                                 .responses()
                                 .iterator()
                                 .next()

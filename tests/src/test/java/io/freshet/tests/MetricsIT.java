@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pages of metrics of a server that was used, and the boards and alerts of config/ over them. */
+/** Tests the metrics endpoints of a server after some traffic, and the dashboards and alerts in config/ that use them. */
 class MetricsIT {
     private static final Path CONFIG = Path.of("..", "config");
     private static final Pattern METRIC = Pattern.compile("\\b(?:freshet|kafka|process|jvm)_\\w+");
@@ -59,7 +59,7 @@ class MetricsIT {
     private static final int READ = 4;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static SmallServer server;
     /** Stays, so that it goes on to push its metrics. */
@@ -67,9 +67,10 @@ class MetricsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Path keystore = new Certificates(folder.resolve("keys")).issue("node.p12", "CN=node", "dns:localhost", -1, 30);
+        Path keystore =
+                new Certificates(directory.resolve("keys")).issue("node.p12", "CN=node", "dns:localhost", -1, 30);
         server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of(
@@ -89,7 +90,7 @@ class MetricsIT {
                         Certificates.PASSWORD,
                         "wal.express.uris",
                         Stream.of("a", "b", "c")
-                                .map(zone -> "file://" + folder.resolve(zone))
+                                .map(zone -> "file://" + directory.resolve(zone))
                                 .collect(Collectors.joining(","))));
         subscribeToClientMetrics();
         write();
@@ -128,7 +129,7 @@ class MetricsIT {
         }
     }
 
-    /** A group reads all and says that it has read a part. */
+    /** A group consumes all records, but commits offsets for only some of them. */
     private static void commit() {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
@@ -203,19 +204,19 @@ class MetricsIT {
     }
 
     @Test
-    void everyQueryOfTheBoardsAndAlertsGivesData() throws Exception {
+    void everyQueryOfTheDashboardsAndAlertsGivesData() throws Exception {
         assumeInstalled("Prometheus (Debian package prometheus)", "prometheus", "--version");
         run(
                 "promtool",
                 "check",
                 "rules",
                 CONFIG.resolve("prometheus/alerts.yml").toString());
-        try (PrometheusProcess prometheus = PrometheusProcess.start(folder, server.http())) {
+        try (PrometheusProcess prometheus = PrometheusProcess.start(directory, server.http())) {
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> prometheus.count("rate(process_cpu_seconds_total[1m])") == 1
                             && prometheus.count("deriv(kafka_consumergroup_current_offset_sum[1m])") == 1
                             && prometheus.count("kafka_log_log_size") > 0);
-            for (String query : boardQueries()) {
+            for (String query : dashboardQueries()) {
                 if (query.contains("freshet_table_")) {
                     prometheus.count(query);
                     METRIC.matcher(query)
@@ -254,10 +255,10 @@ class MetricsIT {
                 .toList();
     }
 
-    private static List<String> boardQueries() throws IOException {
+    private static List<String> dashboardQueries() throws IOException {
         List<String> queries = new ArrayList<>();
-        try (Stream<Path> boards = Files.list(CONFIG.resolve("grafana"))) {
-            for (Path board : boards.toList()) {
+        try (Stream<Path> dashboards = Files.list(CONFIG.resolve("grafana"))) {
+            for (Path board : dashboards.toList()) {
                 for (JsonNode query :
                         new ObjectMapper().readTree(board.toFile()).findValues("expr")) {
                     queries.add(

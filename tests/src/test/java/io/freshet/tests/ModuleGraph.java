@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 /** The modules of docs/design/overview.md, by directory, and what each may import. Every directory in {@code features} is a feature. */
 final class ModuleGraph {
     /** These need the libraries in {@code lib/table}, which a broker loads on demand. */
-    static final Set<String> ON_DEMAND = Set.of("features/schemas/formats", "features/schemas/registry", "features/tables/engine");
+    static final Set<String> ON_DEMAND =
+            Set.of("features/schemas/formats", "features/schemas/registry", "features/tables/engine");
 
     private static final Path ROOT = Path.of("..");
     private static final List<String> FEATURES = listFeatures();
     private static final Map<String, Set<String>> ALLOWED = allowedImports();
-    private static final Map<String, String> MODULE_BY_PACKAGE = ALLOWED.keySet().stream().collect(Collectors.toMap(ModuleGraph::packageOf, module -> module));
+    private static final Map<String, String> MODULE_BY_PACKAGE =
+            ALLOWED.keySet().stream().collect(Collectors.toMap(ModuleGraph::packageOf, module -> module));
 
     private ModuleGraph() {}
 
@@ -32,8 +34,10 @@ final class ModuleGraph {
         String apis = " features/schemas/api features/tables/api";
         Map<String, String> rows = new HashMap<>();
         rows.put("common", "");
-        List.of("objectstore", "rpc", "protocol", "http", "features/schemas/api").forEach(module -> rows.put(module, "common"));
-        rows.put("metadata", "common rpc"); rows.put("wal", "common objectstore");
+        List.of("objectstore", "rpc", "protocol", "http", "features/schemas/api")
+                .forEach(module -> rows.put(module, "common"));
+        rows.put("metadata", "common rpc");
+        rows.put("wal", "common objectstore");
         rows.put("storage", "common objectstore wal");
         List.of("broker", "command", "server").forEach(module -> rows.put(module, core));
         FEATURES.forEach(feature -> rows.put(feature, core + " command features/schemas" + apis));
@@ -44,30 +48,45 @@ final class ModuleGraph {
         rows.put("features/tables/engine", "common objectstore features/schemas/formats" + apis);
         rows.put("recovery", "common objectstore wal storage metadata broker server features/tables/engine" + apis);
         rows.put("cli", core + " command server recovery" + apis);
-        return rows.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, row -> Set.of(row.getValue().split(" "))));
+        return rows.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, row -> Set.of(row.getValue().split(" "))));
     }
 
-    static Set<String> modules() { return new TreeSet<>(ALLOWED.keySet()); }
+    static Set<String> modules() {
+        return new TreeSet<>(ALLOWED.keySet());
+    }
 
-    static List<String> features() { return FEATURES; }
+    static List<String> features() {
+        return FEATURES;
+    }
 
-    static String packageOf(String module) { return "io.freshet." + module.replace("features/", "").replace('/', '.'); }
+    static String packageOf(String module) {
+        return "io.freshet." + module.replace("features/", "").replace('/', '.');
+    }
 
-    static Path sourcesOf(String module) { return ROOT.resolve(module).resolve("src/main/java"); }
+    static Path sourcesOf(String module) {
+        return ROOT.resolve(module).resolve("src/main/java");
+    }
 
     /** The package's name for a class outside the graph. */
     static String moduleOf(JavaClass type) {
         for (String name = type.getPackageName(); name.contains("."); name = name.substring(0, name.lastIndexOf('.'))) {
-            if (MODULE_BY_PACKAGE.containsKey(name)) { return MODULE_BY_PACKAGE.get(name); }
+            if (MODULE_BY_PACKAGE.containsKey(name)) {
+                return MODULE_BY_PACKAGE.get(name);
+            }
         }
         return type.getPackageName();
     }
 
     /** Whether the class runs in a command instead of a server. */
-    static boolean isCommand(JavaClass type) { return type.getName().contains(".cli.") || moduleOf(type).equals("command"); }
+    static boolean isCommand(JavaClass type) {
+        return type.getName().contains(".cli.") || moduleOf(type).equals("command");
+    }
 
     static DescribedPredicate<JavaClass> isIn(String module) {
-        return DescribedPredicate.describe("are in " + module, type -> moduleOf(type).equals(module));
+        return DescribedPredicate.describe(
+                "are in " + module, type -> moduleOf(type).equals(module));
     }
 
     static DescribedPredicate<JavaClass> isForbiddenFor(String module) {
@@ -79,7 +98,11 @@ final class ModuleGraph {
 
     private static List<String> listFeatures() {
         try (Stream<Path> directories = Files.list(ROOT.resolve("features"))) {
-            return directories.filter(directory -> Files.exists(directory.resolve("pom.xml"))).map(directory -> "features/" + directory.getFileName()).sorted().toList();
+            return directories
+                    .filter(directory -> Files.exists(directory.resolve("pom.xml")))
+                    .map(directory -> "features/" + directory.getFileName())
+                    .sorted()
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

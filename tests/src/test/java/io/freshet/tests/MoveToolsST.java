@@ -24,13 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class MoveToolsST {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static FreshetProcess cluster;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        cluster = FreshetProcess.start(folder.resolve("data"), "--brokers", "3", "--override", "balance.enabled=false");
+        cluster = FreshetProcess.start(
+                directory.resolve("data"), "--brokers", "3", "--override", "balance.enabled=false");
     }
 
     @AfterAll
@@ -46,7 +47,7 @@ class MoveToolsST {
                 0,
                 FreshetProcess.distribution().resolve("bin").resolve(words[0]).toString());
         command.addAll(List.of("--bootstrap-server", "localhost:" + cluster.port()));
-        Path output = Files.createTempFile(folder, "tool", ".out");
+        Path output = Files.createTempFile(directory, "tool", ".out");
         Process process = new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
                 .redirectErrorStream(true)
@@ -69,16 +70,16 @@ class MoveToolsST {
     }
 
     private static Path plan(String name, String json) throws IOException {
-        return Files.writeString(folder.resolve(name), json);
+        return Files.writeString(directory.resolve(name), json);
     }
 
-    /** Runs {@code words} until the output says {@code wanted}. */
+    /** Runs {@code words} until the output contains {@code wanted}. */
     private static void awaitText(String wanted, String... words) throws IOException, InterruptedException {
-        String said = "";
-        for (int i = 0; i < 10 && !said.contains(wanted); i++) {
-            said = run(0, words);
+        String reported = "";
+        for (int i = 0; i < 10 && !reported.contains(wanted); i++) {
+            reported = run(0, words);
         }
-        assertThat(said).contains(wanted);
+        assertThat(reported).contains(wanted);
     }
 
     @Test

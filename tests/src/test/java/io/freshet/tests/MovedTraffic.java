@@ -79,7 +79,7 @@ final class MovedTraffic implements AutoCloseable {
         }
     }
 
-    /** Of the sends that were answered since the last call. */
+    /** The latencies of the sends that completed since the last call. */
     Latencies latencies() {
         List<Long> taken = new ArrayList<>();
         for (Long one = latenciesNs.poll(); one != null; one = latenciesNs.poll()) {

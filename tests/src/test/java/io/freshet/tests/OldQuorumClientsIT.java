@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker without a vote passes questions about the quorum on to its leader, and answers them in the client's version. */
+/** An observer forwards requests about the quorum to the leader, and responds in the client's version. */
 class OldQuorumClientsIT {
-    private static final DescribeQuorumRequestData QUESTION = new DescribeQuorumRequestData()
+    private static final DescribeQuorumRequestData REQUEST = new DescribeQuorumRequestData()
             .setTopics(List.of(new TopicData()
                     .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
                     .setPartitions(List.of(new PartitionData().setPartitionIndex(0)))));
@@ -32,8 +32,9 @@ class OldQuorumClientsIT {
             String observer = brokers.bootstrap().split(",")[1];
             for (short version : ApiKeys.DESCRIBE_QUORUM.allVersions()) {
                 try (DirectConnection client = new DirectConnection(observer, Duration.ofSeconds(30))) {
-                    var answer = (DescribeQuorumResponseData) client.ask(ApiKeys.DESCRIBE_QUORUM, version, QUESTION);
-                    assertThat(answer.topics().get(0).partitions().get(0).leaderId())
+                    var response =
+                            (DescribeQuorumResponseData) client.sendRequest(ApiKeys.DESCRIBE_QUORUM, version, REQUEST);
+                    assertThat(response.topics().get(0).partitions().get(0).leaderId())
                             .as("version %d", version)
                             .isEqualTo(1);
                 }

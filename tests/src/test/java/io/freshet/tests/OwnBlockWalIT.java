@@ -38,10 +38,10 @@ class OwnBlockWalIT {
     private static final Map<String, String> SLOW_UPLOADS = Map.of("storage.upload.interval.ms", "3600000");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private Path newFolder(String name) {
-        return folder.resolve(name);
+    private Path newDirectory(String name) {
+        return directory.resolve(name);
     }
 
     private static Path wal(Path data) {
@@ -82,102 +82,102 @@ class OwnBlockWalIT {
 
     /** Returns the crash image of a new server that has acknowledged {@code records}. */
     private Path crashed(String name, int records) throws Exception {
-        Path image = newFolder(name + "-crashed");
-        try (SmallServer server = start(newFolder(name))) {
+        Path image = newDirectory(name + "-crashed");
+        try (SmallServer server = start(newDirectory(name))) {
             createHello(server);
             produce(server, records);
-            Directories.copyAlive(newFolder(name), image);
+            Directories.copyAlive(newDirectory(name), image);
         }
         return image;
     }
 
     /** Returns the message with which startup fails. */
-    private static String refusal(Path data, String... more) {
-        FreshetException refusal = catchThrowableOfType(
+    private static String rejection(Path data, String... more) {
+        FreshetException rejection = catchThrowableOfType(
                 FreshetException.class, () -> start(data, more).close());
-        assertThat(refusal).as("the start on %s is refused", data).isNotNull();
-        assertThat(refusal.kind()).isEqualTo(ErrorKind.INVALID);
-        return refusal.getMessage();
+        assertThat(rejection).as("the start on %s is refused", data).isNotNull();
+        assertThat(rejection.kind()).isEqualTo(ErrorKind.INVALID);
+        return rejection.getMessage();
     }
 
-    private static String word(String refusal) {
-        Matcher found = WORD.matcher(refusal);
-        assertThat(found.find()).as(refusal).isTrue();
+    private static String word(String rejection) {
+        Matcher found = WORD.matcher(rejection);
+        assertThat(found.find()).as(rejection).isTrue();
         return found.group(1);
     }
 
     @Test
-    void aMissingWalIsNotReplacedUnlessItIsGivenUpByName() throws Exception {
+    void aMissingWalIsNotReplacedUnlessItIsDiscardedByName() throws Exception {
         Path data = crashed("missing", 50);
-        Path aside = newFolder("aside.wal");
+        Path aside = newDirectory("aside.wal");
         Files.move(wal(data), aside);
-        String refusal = refusal(data);
-        assertThat(refusal).contains(wal(data).toString(), "hello-0 from offset 0");
+        String rejection = rejection(data);
+        assertThat(rejection).contains(wal(data).toString(), "hello-0 from offset 0");
         assertThat(wal(data)).doesNotExist();
-        assertThat(refusal(data, "wal.lanes", "s3", "wal.lane", "s3"))
+        assertThat(rejection(data, "wal.lanes", "s3", "wal.lane", "s3"))
                 .as("a lane that is not named any more")
                 .contains("hello-0 from offset 0");
 
-        Path other = newFolder("put-back");
+        Path other = newDirectory("put-back");
         Directories.copyAlive(data, other);
         Files.copy(aside, wal(other));
         try (SmallServer back = start(other)) {
             assertThat(end(back, HELLO)).isEqualTo(50);
         }
 
-        String word = word(refusal);
-        Path later = newFolder("later");
+        String word = word(rejection);
+        Path later = newDirectory("later");
         try (SmallServer without = start(data, "wal.block.abandon", word)) {
             assertThat(end(without, HELLO)).isZero();
             produce(without, 5);
             Directories.copyAlive(data, later);
         }
         Files.delete(wal(later));
-        assertThat(refusal(later, "wal.block.abandon", word))
+        assertThat(rejection(later, "wal.block.abandon", word))
                 .as("the word fits the first loss only")
                 .contains("hello-0 from offset 0");
         Files.copy(aside, wal(later));
-        assertThat(refusal(later)).as("the WAL that was given up comes back").contains("not ");
+        assertThat(rejection(later)).as("the WAL that was given up comes back").contains("not ");
     }
 
     @Test
     void anOlderCopyIsNotTaken() throws Exception {
         Path first = crashed("older", 20);
-        Path second = newFolder("second");
+        Path second = newDirectory("second");
         try (SmallServer server = start(first)) {
             assertThat(end(server, HELLO)).isEqualTo(20);
             produce(server, 30);
             Directories.copyAlive(first, second);
         }
-        Path original = newFolder("older-crashed-again.wal");
+        Path original = newDirectory("older-crashed-again.wal");
         Files.move(wal(second), original);
-        Path copy = newFolder("older.wal");
-        try (SmallServer running = start(newFolder("copied"))) {
+        Path copy = newDirectory("older.wal");
+        try (SmallServer running = start(newDirectory("copied"))) {
             createHello(running);
             produce(running, 1);
-            Files.copy(wal(newFolder("copied")), copy);
+            Files.copy(wal(newDirectory("copied")), copy);
         }
         Files.copy(copy, wal(second));
-        assertThat(refusal(second)).contains("of cluster ", "hello-0 from offset 0");
+        assertThat(rejection(second)).contains("of cluster ", "hello-0 from offset 0");
 
         Path stopped = crashed("stopped", 20);
         Files.copy(wal(stopped), copy, StandardCopyOption.REPLACE_EXISTING);
-        Path image = newFolder("stopped-again");
+        Path image = newDirectory("stopped-again");
         try (SmallServer server = start(stopped)) {
             produce(server, 30);
             Directories.copyAlive(stopped, image);
         }
         Files.copy(copy, wal(image), StandardCopyOption.REPLACE_EXISTING);
-        String refusal = refusal(image);
-        assertThat(refusal).contains("older copy", "hello-0 from offset 0");
-        try (SmallServer server = start(image, "wal.block.abandon", word(refusal))) {
+        String rejection = rejection(image);
+        assertThat(rejection).contains("older copy", "hello-0 from offset 0");
+        try (SmallServer server = start(image, "wal.block.abandon", word(rejection))) {
             assertThat(end(server, HELLO)).as("what the copy has").isEqualTo(20);
         }
     }
 
     @Test
     void aCleanlyStoppedBrokerMayLoseItsEmptyWal() throws Exception {
-        Path data = newFolder("clean");
+        Path data = newDirectory("clean");
         try (SmallServer server = start(data)) {
             createHello(server);
             produce(server, 10);
@@ -193,9 +193,9 @@ class OwnBlockWalIT {
 
     @Test
     void whatTheFirstReleaseLeftOpensWholeAndIsProtectedFromThenOn() throws Exception {
-        ReleasedSample released = ReleasedSample.unpack("45a004d", folder);
+        ReleasedSample released = ReleasedSample.unpack("45a004d", directory);
         Path data = released.directory().resolve("data");
-        Path image = newFolder("released-crashed");
+        Path image = newDirectory("released-crashed");
         String[] settings = {"cache.tail.bytes", Integer.toString(256 << 20), "log.retention.ms", "-1"};
         try (SmallServer server = start(data, settings)) {
             for (Map.Entry<TopicPartition, Long> expected :
@@ -209,6 +209,6 @@ class OwnBlockWalIT {
             Directories.copyAlive(data, image);
         }
         Files.delete(wal(image));
-        assertThat(refusal(image, settings)).contains("hello-0 from offset 0");
+        assertThat(rejection(image, settings)).contains("hello-0 from offset 0");
     }
 }

@@ -24,21 +24,21 @@ import org.slf4j.LoggerFactory;
 @RunsAlone
 class PartitionST {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void isolatedBrokersAcknowledgeNothingAndComeBack() throws Exception {
-        Namespaces.Permission permission = Namespaces.ask();
-        if (permission instanceof Namespaces.Permission.Refused refused) {
-            LoggerFactory.getLogger(PartitionST.class).warn(refused.reason());
-            Assumptions.abort(refused.reason());
+        Namespaces.Permission permission = Namespaces.query();
+        if (permission instanceof Namespaces.Permission.Rejected rejected) {
+            LoggerFactory.getLogger(PartitionST.class).warn(rejected.reason());
+            Assumptions.abort(rejected.reason());
         }
         Namespaces namespaces = ((Namespaces.Permission.Granted) permission).namespaces();
         Process process = Enclosed.start(
                         namespaces,
                         List.of("-Xmx512m"),
                         PartitionScenarios.class.getName(),
-                        List.of(FreshetProcess.distribution().toString(), folder.toString()))
+                        List.of(FreshetProcess.distribution().toString(), directory.toString()))
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader output =

@@ -29,7 +29,7 @@ public final class PartitionScenarios implements AutoCloseable {
     private static final short METADATA_VERSION = 9;
     private static final long BOUND_MS = 15_000;
 
-    /** It registers anew, and makes a topic. */
+    /** Includes re-registering and creating a topic. */
     private static final long REJOIN_BOUND_MS = 30_000;
 
     /** An isolated broker is watched for this long after others have taken over. */
@@ -38,17 +38,17 @@ public final class PartitionScenarios implements AutoCloseable {
     private final PrivateNetwork network;
     private final ClusterOnS3 cluster;
 
-    private PartitionScenarios(PrivateNetwork network, Path folder) throws Exception {
+    private PartitionScenarios(PrivateNetwork network, Path directory) throws Exception {
         this.network = network;
-        this.cluster = ClusterOnS3.start(folder, BROKERS, Map.of(), network.storeHost(), plan -> plan.in(network));
+        this.cluster = ClusterOnS3.start(directory, BROKERS, Map.of(), network.storeHost(), plan -> plan.in(network));
     }
 
-    /** Arguments: the distribution, an empty folder. */
+    /** Arguments: the distribution, an empty directory. */
     public static void main(String[] arguments) throws Exception {
         Enclosed.endWithParent();
         System.setProperty("freshet.dist", arguments[0]);
         int code = 0;
-        try (PartitionScenarios all = new PartitionScenarios(PrivateNetwork.make(BROKERS), Path.of(arguments[1]))) {
+        try (PartitionScenarios all = new PartitionScenarios(PrivateNetwork.create(BROKERS), Path.of(arguments[1]))) {
             int follower = all.otherThanController();
             all.cutOff(
                     "cut from its peers, but not from clients and store",
@@ -157,7 +157,7 @@ public final class PartitionScenarios implements AutoCloseable {
                     worstMs,
                     direct.lastAcknowledgedMs(cutNanos),
                     late,
-                    direct.refusedSince(cutNanos),
+                    direct.rejectedSince(cutNanos),
                     (healedNanos - cutNanos) / 1_000_000,
                     rejoinedMs);
             assertThat(late).isZero();
@@ -172,7 +172,9 @@ public final class PartitionScenarios implements AutoCloseable {
         assertRead(partitions.get(0), promised);
     }
 
-    /** Waits until no other broker tells clients of it any more; a client may go on asking the victim itself, which knows nothing. */
+    /**
+     * Waits until no other broker lists the victim in its metadata. A client may keep querying the victim, which is unaware of the fencing.
+     */
     private long awaitFencedByOthers(int victim, long sinceNanos) throws Exception {
         for (int other : cluster.nodes().ids()) {
             while (other != victim && brokersKnownTo(other).contains(victim)) {
@@ -208,7 +210,7 @@ public final class PartitionScenarios implements AutoCloseable {
                         .toList());
         try (DirectConnection connection =
                 new DirectConnection(cluster.nodes().bootstrap(id), Duration.ofSeconds(10))) {
-            return (MetadataResponseData) connection.ask(ApiKeys.METADATA, METADATA_VERSION, request);
+            return (MetadataResponseData) connection.sendRequest(ApiKeys.METADATA, METADATA_VERSION, request);
         }
     }
 
@@ -268,7 +270,7 @@ public final class PartitionScenarios implements AutoCloseable {
             System.out.printf(
                     "broker %d, cut from the store for 6 s: %d records acknowledged meanwhile, refused with %s; all its"
                             + " partitions took writes %d ms after it was healed%n",
-                    victim, meanwhile, probe.refusals(), worstMs);
+                    victim, meanwhile, probe.rejections(), worstMs);
             assertThat(worstMs).isLessThan(BOUND_MS);
             assertThat(probe.finalErrors()).isEmpty();
         }

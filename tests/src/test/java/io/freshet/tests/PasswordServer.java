@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A server with an authorizer and a listener on which the users admin, alice and eve log in, each with a password such as "alices secret". The
- * first one may do everything, as may whoever comes by the plain listener.
+ * A server with an authorizer and a listener that authenticates the users admin, alice and eve, each with a password such as "alices
+ * secret". The admin user and clients of the plaintext listener have all permissions.
  */
 final class PasswordServer {
     private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
@@ -33,7 +33,7 @@ final class PasswordServer {
         return SmallServer.start(data, 0, WalDevices.ofThisMachine(), values);
     }
 
-    /** Where clients need no login. */
+    /** The address of the listener without authentication. */
     static String plainAddress(SmallServer server) {
         return server.bootstrap().split(",")[0];
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Prometheus, which reads both pages of metrics of one server twice a second. Used by one thread. */
+/** A Prometheus process that scrapes both metrics endpoints of one server twice per second. Not thread-safe. */
 final class PrometheusProcess implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("msg=\"Listening on\" address=(\\S+)");
 
@@ -33,8 +33,8 @@ final class PrometheusProcess implements AutoCloseable {
     }
 
     /** @param target host and port of the server's HTTP listener */
-    static PrometheusProcess start(Path folder, String target) throws IOException {
-        Path config = Files.writeString(folder.resolve("prometheus.yml"), """
+    static PrometheusProcess start(Path directory, String target) throws IOException {
+        Path config = Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 500ms, scrape_timeout: 500ms}
                 scrape_configs:
                   - job_name: freshet
@@ -43,11 +43,11 @@ final class PrometheusProcess implements AutoCloseable {
                     metrics_path: /metrics/partitions
                     static_configs: [{targets: ["%1$s"]}]
                 """.formatted(target));
-        Path log = folder.resolve("prometheus.log");
+        Path log = directory.resolve("prometheus.log");
         Process process = new ProcessBuilder(
                         "prometheus",
                         "--config.file=" + config,
-                        "--storage.tsdb.path=" + folder.resolve("prometheus"),
+                        "--storage.tsdb.path=" + directory.resolve("prometheus"),
                         "--web.listen-address=127.0.0.1:0")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -73,13 +73,13 @@ final class PrometheusProcess implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/query?query=" + encoded))
                 .timeout(Duration.ofSeconds(30))
                 .build();
-        JsonNode answer = new ObjectMapper()
+        JsonNode response = new ObjectMapper()
                 .readTree(client.send(request, HttpResponse.BodyHandlers.ofString())
                         .body());
-        if (!answer.path("status").asText().equals("success")) {
-            throw new AssertionError(query + ": " + answer);
+        if (!response.path("status").asText().equals("success")) {
+            throw new AssertionError(query + ": " + response);
         }
-        return answer.path("data").path("result").size();
+        return response.path("data").path("result").size();
     }
 
     @Override

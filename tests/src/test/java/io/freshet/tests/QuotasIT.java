@@ -52,7 +52,7 @@ class QuotasIT {
     private static final int PARTITIONS = 12;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer server;
     private Clients clients;
@@ -61,7 +61,7 @@ class QuotasIT {
     void start() throws Exception {
         // Two windows of a second: what is used now counts for two seconds.
         server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of("quota.window.num", "2", "quota.window.size.seconds", "1"));
@@ -81,7 +81,7 @@ class QuotasIT {
         assertThat(throttledMs("greedy")).isPositive();
     }
 
-    /** The greatest time that the broker told the producer to pause for. */
+    /** The maximum throttle time that the broker returned to the producer. */
     private double throttledMs(String clientId) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of("client.id", clientId))) {
             for (int i = 0; i < 3; i++) {
@@ -102,8 +102,9 @@ class QuotasIT {
             ProduceRequestData request = produce();
             // The pause begins before the response is sent, and this thread may see the response much later.
             long sentNanos = System.nanoTime();
-            ProduceResponseData first = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, (short) 12, request);
-            connection.ask(ApiKeys.PRODUCE, (short) 12, produce());
+            ProduceResponseData first =
+                    (ProduceResponseData) connection.sendRequest(ApiKeys.PRODUCE, (short) 12, request);
+            connection.sendRequest(ApiKeys.PRODUCE, (short) 12, produce());
             long waitedMs = Duration.ofNanos(System.nanoTime() - sentNanos).toMillis();
             assertThat(first.throttleTimeMs()).isPositive();
             assertThat(waitedMs).isGreaterThanOrEqualTo(first.throttleTimeMs());
@@ -158,7 +159,8 @@ class QuotasIT {
                 .forEach(i ->
                         request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName("asked-" + i)));
         try (DirectConnection connection = new DirectConnection(server.bootstrap(), Duration.ofSeconds(60))) {
-            assertThat(((MetadataResponseData) connection.ask(ApiKeys.METADATA, (short) 12, request)).throttleTimeMs())
+            assertThat(((MetadataResponseData) connection.sendRequest(ApiKeys.METADATA, (short) 12, request))
+                            .throttleTimeMs())
                     .isPositive();
         }
     }
@@ -178,7 +180,7 @@ class QuotasIT {
                         error -> assertThat(error)
                                 .isInstanceOfSatisfying(
                                         ThrottlingQuotaExceededException.class,
-                                        refusal -> assertThat(refusal.throttleTimeMs())
+                                        rejection -> assertThat(rejection.throttleTimeMs())
                                                 .isPositive()));
     }
 

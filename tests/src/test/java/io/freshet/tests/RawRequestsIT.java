@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients count on and do not say, asked with single requests over a socket. */
+/** Tests behavior that clients rely on implicitly, with single requests over a socket. */
 class RawRequestsIT {
     private static final int TIMES = 50;
     private static final String TOPIC = "t";
@@ -66,10 +66,10 @@ class RawRequestsIT {
                     RequestHeader produced = client.send(ApiKeys.PRODUCE, (short) 9, produce(acks + 1, acks));
                     RequestHeader listed = client.send(ApiKeys.LIST_OFFSETS, (short) 5, endOffset(acks + 1));
                     if (acks != 0) {
-                        client.answerTo(produced);
+                        client.responseTo(produced);
                     }
-                    var answer = (ListOffsetsResponseData) client.answerTo(listed);
-                    assertThat(answer.topics().get(0).partitions().get(0).offset())
+                    var response = (ListOffsetsResponseData) client.responseTo(listed);
+                    assertThat(response.topics().get(0).partitions().get(0).offset())
                             .as("end offset after %d records with acks=%d", i, acks)
                             .isEqualTo(i);
                 }
@@ -84,11 +84,11 @@ class RawRequestsIT {
             for (int i = 1; i <= TIMES; i++) {
                 RequestHeader committed = client.send(ApiKeys.OFFSET_COMMIT, (short) 7, commit(i));
                 RequestHeader fetched = client.send(ApiKeys.OFFSET_FETCH, (short) 7, committedOffset());
-                var commit = (OffsetCommitResponseData) client.answerTo(committed);
+                var commit = (OffsetCommitResponseData) client.responseTo(committed);
                 assertThat(commit.topics().get(0).partitions().get(0).errorCode())
                         .isZero();
-                var answer = (OffsetFetchResponseData) client.answerTo(fetched);
-                assertThat(answer.topics().get(0).partitions().get(0).committedOffset())
+                var response = (OffsetFetchResponseData) client.responseTo(fetched);
+                assertThat(response.topics().get(0).partitions().get(0).committedOffset())
                         .isEqualTo(i);
             }
         }
@@ -97,17 +97,17 @@ class RawRequestsIT {
     @Test
     void aTopicThatIsCreatedAtOnceComesWithoutAMessage() throws Exception {
         try (DirectConnection client = new DirectConnection(server.bootstrap(), Duration.ofSeconds(20))) {
-            for (boolean isOnlyAQuestion : new boolean[] {true, false}) {
+            for (boolean isOnlyAQuery : new boolean[] {true, false}) {
                 CreateTopicsRequestData body =
-                        new CreateTopicsRequestData().setTimeoutMs(0).setValidateOnly(isOnlyAQuestion);
+                        new CreateTopicsRequestData().setTimeoutMs(0).setValidateOnly(isOnlyAQuery);
                 body.topics()
                         .add(new CreateTopicsRequestData.CreatableTopic()
                                 .setName("new")
                                 .setNumPartitions(1)
                                 .setReplicationFactor((short) 1));
-                var answer = (CreateTopicsResponseData) client.ask(ApiKeys.CREATE_TOPICS, (short) 7, body);
+                var response = (CreateTopicsResponseData) client.sendRequest(ApiKeys.CREATE_TOPICS, (short) 7, body);
                 CreateTopicsResponseData.CreatableTopicResult topic =
-                        answer.topics().find("new");
+                        response.topics().find("new");
                 assertThat(topic.errorCode()).isZero();
                 assertThat(topic.errorMessage()).isNull();
             }
@@ -124,18 +124,18 @@ class RawRequestsIT {
                     .setTopics(List.of(new FetchRequestData.FetchTopic()
                             .setTopic(TOPIC)
                             .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1000)))));
-            var answer = (FetchResponseData) client.ask(ApiKeys.FETCH, (short) 12, body);
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.responses()).hasSize(1);
-            assertThat(answer.sessionId()).isZero();
+            var response = (FetchResponseData) client.sendRequest(ApiKeys.FETCH, (short) 12, body);
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.responses()).hasSize(1);
+            assertThat(response.sessionId()).isZero();
         }
     }
 
     private static boolean hasCoordinator(DirectConnection client) throws IOException {
-        var answer = (FindCoordinatorResponseData)
-                client.ask(ApiKeys.FIND_COORDINATOR, (short) 2, new FindCoordinatorRequestData().setKey("g"));
-        var fetched = (OffsetFetchResponseData) client.ask(ApiKeys.OFFSET_FETCH, (short) 7, committedOffset());
-        return answer.errorCode() == 0 && fetched.errorCode() == 0;
+        var response = (FindCoordinatorResponseData)
+                client.sendRequest(ApiKeys.FIND_COORDINATOR, (short) 2, new FindCoordinatorRequestData().setKey("g"));
+        var fetched = (OffsetFetchResponseData) client.sendRequest(ApiKeys.OFFSET_FETCH, (short) 7, committedOffset());
+        return response.errorCode() == 0 && fetched.errorCode() == 0;
     }
 
     private static ProduceRequestData produce(int partition, short acks) {

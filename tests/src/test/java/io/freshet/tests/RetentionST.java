@@ -22,17 +22,17 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What nobody may read any more leaves the object store too: by time, by size, by DeleteRecords, and with its topic. */
+/** Deleted records are also removed from the object store: after retention by time or size, DeleteRecords, and topic deletion. */
 @Slow.Storage
 class RetentionST {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void unreachableObjectsAreDeleted() throws Exception {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (FreshetProcess server = FreshetProcess.start(
                         data,
                         "--override=storage.upload.interval.ms=300",
@@ -87,7 +87,7 @@ class RetentionST {
         } catch (NoSuchFileException e) {
             return 0;
         } catch (UncheckedIOException e) {
-            return 1; // a folder vanished while it was walked: look again
+            return 1; // a directory was deleted during the walk; retry
         }
     }
 

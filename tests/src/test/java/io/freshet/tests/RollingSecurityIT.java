@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,25 +29,25 @@ class RollingSecurityIT {
     private static final Pattern ADDRESS = Pattern.compile("(//)?([abc]):(909\\d)");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** The test's address for each node and port of the page. */
     private final Map<String, String> addresses = new HashMap<>();
 
     @Test
     void aPlainClusterBecomesASecuredOneAndLosesNothing() throws Exception {
-        Certificates certificates = new Certificates(folder.resolve("keys"));
+        Certificates certificates = new Certificates(directory.resolve("keys"));
         List<String> rounds = rounds(certificates);
         try (BrokersInOneProcess cluster = new BrokersInOneProcess(
-                folder.resolve("cluster"), 4, Map.of("transaction.state.log.num.partitions", "4"))) {
-            choosePorts(cluster.fleet.nodes());
+                directory.resolve("cluster"), 4, Map.of("transaction.state.log.num.partitions", "4"))) {
+            choosePorts(cluster.cluster.nodes());
             try (TransactionalWriters plain = write(new Clients(cluster.bootstrap()), "plain")) {
                 roll(cluster, rounds.get(0), plain);
                 awaitVotersListenOn(cluster.admin, "CONTROLLER", "QUORUM");
                 roll(cluster, rounds.get(1), plain);
                 plain.finishAndVerify();
             }
-            Clients secured = logIn(cluster.admin, certificates);
+            Clients secured = authenticate(cluster.admin, certificates);
             try (TransactionalWriters writers = write(secured, "secured");
                     Admin admin = secured.admin()) {
                 roll(cluster, rounds.get(2), writers);
@@ -70,8 +70,8 @@ class RollingSecurityIT {
                 .toList();
     }
 
-    private void choosePorts(List<FleetNode> nodes) throws IOException {
-        for (FleetNode node : nodes) {
+    private void choosePorts(List<LocalClusterNode> nodes) throws IOException {
+        for (LocalClusterNode node : nodes) {
             addresses.put(node.id() + ":9092", node.bootstrap());
             addresses.put(node.id() + ":9093", node.hosts().controllers() + ":" + node.controllerPort());
             for (String port : List.of(":9094", ":9095", ":9096")) {
@@ -81,7 +81,7 @@ class RollingSecurityIT {
     }
 
     private void roll(BrokersInOneProcess cluster, String settings, TransactionalWriters writers) throws IOException {
-        for (FleetNode node : cluster.fleet.nodes()) {
+        for (LocalClusterNode node : cluster.cluster.nodes()) {
             String own = node.isVoter() ? settings : settings.replaceAll(",(CONTROLLER|QUORUM)://a:\\d+", "");
             String lines = ADDRESS.matcher(own)
                     .replaceAll(found -> found.group(1) != null
@@ -104,12 +104,12 @@ class RollingSecurityIT {
                 2);
     }
 
-    private Clients logIn(Admin admin, Certificates certificates) throws Exception {
+    private Clients authenticate(Admin admin, Certificates certificates) throws Exception {
         admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                         "admin", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096), "secret")))
                 .all()
                 .get();
-        Map<String, String> login = Map.of(
+        Map<String, String> authentication = Map.of(
                 "security.protocol",
                 "SASL_SSL",
                 "sasl.mechanism",
@@ -120,7 +120,7 @@ class RollingSecurityIT {
                 "PEM",
                 "ssl.truststore.location",
                 certificates.trusted().toString());
-        Clients clients = new Clients(addresses.get("1:9094") + "," + addresses.get("2:9094"), login);
+        Clients clients = new Clients(addresses.get("1:9094") + "," + addresses.get("2:9094"), authentication);
         await("all brokers know the user")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()

@@ -13,41 +13,41 @@ import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
 
-/** A real S3 server in this JVM, with its objects in a folder. */
+/** A real S3 server in this JVM that stores its objects in a directory. */
 final class S3Server implements AutoCloseable {
     private static final String ACCESS_KEY = "access";
     private static final String SECRET_KEY = "secretsecret";
 
-    private final Path folder;
+    private final Path directory;
     private final String host;
     private final int port;
     private S3Proxy proxy;
 
-    private S3Server(Path folder, String host, S3Proxy proxy) {
-        this.folder = folder;
+    private S3Server(Path directory, String host, S3Proxy proxy) {
+        this.directory = directory;
         this.host = host;
         this.proxy = proxy;
         this.port = proxy.getPort();
     }
 
     /** Starts on a free port of the loopback interface, with one bucket. */
-    static S3Server start(Path folder, String bucket) throws Exception {
-        return start(folder, bucket, "127.0.0.1");
+    static S3Server start(Path directory, String bucket) throws Exception {
+        return start(directory, bucket, "127.0.0.1");
     }
 
     /** The same, at another address of this machine. */
-    static S3Server start(Path folder, String bucket, String host) throws Exception {
-        return start(folder, bucket, host, 0);
+    static S3Server start(Path directory, String bucket, String host) throws Exception {
+        return start(directory, bucket, host, 0);
     }
 
-    static S3Server start(Path folder, String bucket, String host, int port) throws Exception {
-        Files.createDirectories(folder.resolve(bucket));
-        return new S3Server(folder, host, startProxy(folder, host, port));
+    static S3Server start(Path directory, String bucket, String host, int port) throws Exception {
+        Files.createDirectories(directory.resolve(bucket));
+        return new S3Server(directory, host, startProxy(directory, host, port));
     }
 
-    private static S3Proxy startProxy(Path folder, String host, int port) throws Exception {
+    private static S3Proxy startProxy(Path directory, String host, int port) throws Exception {
         S3Proxy proxy = S3Proxy.builder()
-                .blobStore(new FilesystemNio2BlobStore(folder.toString()))
+                .blobStore(new FilesystemNio2BlobStore(directory.toString()))
                 .endpoint(URI.create("http://" + host + ":" + port))
                 .awsAuthentication(AuthenticationType.AWS_V2_OR_V4, ACCESS_KEY, SECRET_KEY)
                 .v4MaxNonChunkedRequestSize(256L << 20)
@@ -60,14 +60,14 @@ final class S3Server implements AutoCloseable {
         return proxy;
     }
 
-    /** Nobody listens until {@link #restart}. */
+    /** Stops listening until {@link #restart}. */
     void interrupt() throws Exception {
         proxy.stop();
     }
 
-    /** On the same port and folder. */
+    /** Restarts with the same port and directory. */
     void restart() throws Exception {
-        proxy = startProxy(folder, host, port);
+        proxy = startProxy(directory, host, port);
     }
 
     int port() {

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 public final class S3ServerProcess {
     private S3ServerProcess() {}
 
-    /** Arguments: folder, bucket, seed of the latency or 0 for none. Prints the proxy's port and runs until killed. */
+    /** Arguments: directory, bucket, seed of the latency or 0 for none. Prints the proxy's port and runs until killed. */
     public static void main(String[] arguments) throws Exception {
         S3Server server = S3Server.start(Path.of(arguments[0]), arguments[1]);
         StoreProxy proxy = StoreProxy.start(server.port(), Long.parseLong(arguments[2]));

@@ -48,14 +48,14 @@ class SaslListenersIT {
     private static final String SCRAM_MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Certificates certificates;
     private static SmallServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        certificates = new Certificates(folder.resolve("keys"));
+        certificates = new Certificates(directory.resolve("keys"));
         Path keys = certificates.issue("server.p12", "CN=server", "dns:localhost,ip:127.0.0.1", -1, 365);
         Map<String, String> values = new HashMap<>();
         values.put(
@@ -73,7 +73,7 @@ class SaslListenersIT {
         values.put("listener.name.scram.ssl.keystore.location", keys.toString());
         values.put("listener.name.scram.ssl.keystore.password", Certificates.PASSWORD);
         values.put("ssl.key.password", Certificates.PASSWORD);
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
     }
 
     @AfterAll
@@ -107,7 +107,7 @@ class SaslListenersIT {
         }
     }
 
-    private static void assertRefused(Map<String, Object> settings, Class<? extends Throwable> error, String message) {
+    private static void assertRejected(Map<String, Object> settings, Class<? extends Throwable> error, String message) {
         long begin = System.nanoTime();
         assertThatThrownBy(() -> clusterId(settings))
                 .isInstanceOf(ExecutionException.class)
@@ -117,21 +117,21 @@ class SaslListenersIT {
     }
 
     @Test
-    void plainUsersLogInWithTheirPasswords() throws Exception {
+    void plainUsersAuthenticateWithTheirPasswords() throws Exception {
         assertThat(clusterId(client("PLAIN", "PLAIN", "alice", "alices secret")))
                 .isNotEmpty();
-        assertRefused(
+        assertRejected(
                 client("PLAIN", "PLAIN", "alice", "another"),
                 SaslAuthenticationException.class,
                 "Invalid username or password");
-        assertRefused(
+        assertRejected(
                 client("PLAIN", "SCRAM-SHA-512", "alice", "alices secret"),
                 UnsupportedSaslMechanismException.class,
                 "[PLAIN]");
     }
 
     @Test
-    void aLoginIsRenewedWhileTheClientWorks() throws Exception {
+    void authenticationIsRenewedWhileTheClientWorks() throws Exception {
         try (var producer = new KafkaProducer<>(
                 client("PLAIN", "PLAIN", "alice", "alices secret"),
                 new ByteArraySerializer(),
@@ -173,7 +173,7 @@ class SaslListenersIT {
                     .isNotEmpty();
             assertThat(clusterId(client("SCRAM", "SCRAM-SHA-512", "carol", "carols secret")))
                     .isNotEmpty();
-            assertRefused(
+            assertRejected(
                     client("SCRAM", "SCRAM-SHA-256", "bob", "carols secret"),
                     SaslAuthenticationException.class,
                     "invalid credentials with SASL mechanism SCRAM-SHA-256");
@@ -188,7 +188,7 @@ class SaslListenersIT {
                             List.of(new UserScramCredentialDeletion("bob", ScramMechanism.SCRAM_SHA_256)))
                     .all()
                     .get();
-            assertRefused(
+            assertRejected(
                     client("SCRAM", "SCRAM-SHA-256", "bob", "bobs secret"),
                     SaslAuthenticationException.class,
                     "invalid credentials");
@@ -196,19 +196,19 @@ class SaslListenersIT {
     }
 
     @Test
-    void passwordsAreNotTold() throws Exception {
+    void passwordsAreNotRevealed() throws Exception {
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
-            String told = admin.describeConfigs(List.of(broker), new DescribeConfigsOptions().includeSynonyms(true))
+            String reported = admin.describeConfigs(List.of(broker), new DescribeConfigsOptions().includeSynonyms(true))
                     .all()
                     .get()
                     .toString();
-            assertThat(told).contains("ssl.key.password").doesNotContain("alices secret", Certificates.PASSWORD);
+            assertThat(reported).contains("ssl.key.password").doesNotContain("alices secret", Certificates.PASSWORD);
         }
     }
 
     @Test
-    void nothingElseIsAnsweredBeforeALogin() throws IOException {
+    void nothingElseIsServedBeforeAuthentication() throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write(frame(new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 12)));

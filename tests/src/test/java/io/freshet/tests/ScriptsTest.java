@@ -65,7 +65,7 @@ class ScriptsTest {
     @ParameterizedTest
     @ValueSource(strings = {"kafka-topics.sh", "kafka-server-start.sh", "freshet-server-start.sh"})
     void theEnvironmentOfKafkasScriptsCounts(String script) throws Exception {
-        List<String> said = run(
+        List<String> reported = run(
                 Map.of(
                         "CLASSPATH", "/plug-ins/*",
                         "KAFKA_LOG4J_OPTS", "-Dlog4j2.configurationFile=/mine.properties",
@@ -76,7 +76,7 @@ class ScriptsTest {
                 script,
                 "an-argument");
 
-        assertThat(said)
+        assertThat(reported)
                 .contains("-Xmx123m", "-Dmine=1", "-Xlog:gc", "-Dlog4j2.configurationFile=/mine.properties")
                 .contains("-Dcom.sun.management.jmxremote.port=9999", "-Dcom.sun.management.jmxremote.rmi.port=9999")
                 .anyMatch(word -> word.startsWith("/plug-ins/*:" + home.resolve("lib")))

@@ -21,22 +21,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients in other languages, over TLS. librdkafka logs in by PLAIN: before 2.6.1 its SCRAM repeats a part of the nonce, which the
- * SASL server of Kafka 4 refuses.
+ * Tests non-Java clients over TLS. librdkafka authenticates with PLAIN, because before 2.6.1 its SCRAM duplicates part of the nonce, which
+ * the SASL server of Kafka 4 rejects.
  */
 @Slow.Security
 class SecuredForeignClientsIT {
     private static final String USER = "dora";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Certificates certificates;
     private static SmallServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        certificates = new Certificates(folder.resolve("keys"));
+        certificates = new Certificates(directory.resolve("keys"));
         Path keys = certificates.issue("server.p12", "CN=server", "dns:localhost,ip:127.0.0.1", -1, 365);
         Map<String, String> values = new HashMap<>();
         values.put("listeners", "PLAINTEXT://127.0.0.1:0,SECURE://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
@@ -49,7 +49,7 @@ class SecuredForeignClientsIT {
         values.put("listener.name.secure.ssl.keystore.type", "PKCS12");
         values.put("listener.name.secure.ssl.keystore.location", keys.toString());
         values.put("listener.name.secure.ssl.keystore.password", Certificates.PASSWORD);
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(0)))) {
             ScramCredentialInfo credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
             admin.alterUserScramCredentials(

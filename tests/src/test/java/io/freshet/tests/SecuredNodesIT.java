@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that speak TLS with each other, and controllers that log in as well. */
 class SecuredNodesIT {
     @Test
-    void aTransactionOverAllBrokersIsCommitted(@TempDir Path folder) throws Exception {
-        Certificates certificates = new Certificates(folder.resolve("keys"));
+    void aTransactionOverAllBrokersIsCommitted(@TempDir Path directory) throws Exception {
+        Certificates certificates = new Certificates(directory.resolve("keys"));
         Path keys = certificates.issue("node.p12", "CN=node", "dns:localhost,ip:127.0.0.1", -1, 365);
         Map<String, String> values = new HashMap<>();
         values.put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SASL_SSL");
@@ -43,7 +43,7 @@ class SecuredNodesIT {
                 "security.protocol", "SSL",
                 "ssl.truststore.type", "PEM",
                 "ssl.truststore.location", certificates.trusted().toString());
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(folder.resolve("cluster"), 3, values, client)) {
+        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory.resolve("cluster"), 3, values, client)) {
             for (int broker = 1; broker <= 3; broker++) {
                 cluster.createTopic("led-by-" + broker, 1, broker);
             }

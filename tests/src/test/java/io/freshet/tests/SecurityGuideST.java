@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows {@code docs/guides/security.md}: the commands are read from that page and run as they stand there, but for their ports. The server has the
- * settings of later sections from the start on.
+ * Runs the commands of {@code docs/guides/security.md} verbatim, except for their ports. The server starts with the settings of later
+ * sections already applied.
  */
 @Slow.Security
 class SecurityGuideST {
@@ -28,7 +28,7 @@ class SecurityGuideST {
     private static final List<String> DISTRIBUTED = List.of("bin", "lib", "config");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String page;
 
@@ -36,7 +36,7 @@ class SecurityGuideST {
     void unpack() throws IOException {
         Path distribution = FreshetProcess.distribution();
         for (String part : DISTRIBUTED) {
-            Files.createSymbolicLink(folder.resolve(part), distribution.resolve(part));
+            Files.createSymbolicLink(directory.resolve(part), distribution.resolve(part));
         }
         page = Files.readString(distribution.resolve("docs/guides/security.md"));
         for (String port : List.of("9092", "9093", "9094")) {
@@ -47,7 +47,7 @@ class SecurityGuideST {
     @AfterEach
     void unlink() throws IOException {
         for (String part : DISTRIBUTED) {
-            Files.deleteIfExists(folder.resolve(part));
+            Files.deleteIfExists(directory.resolve(part));
         }
     }
 
@@ -58,17 +58,17 @@ class SecurityGuideST {
         assertThat(first.get(1)).endsWith(START);
         run(first.get(1).replace(START, "").replace(FORMAT, settings() + FORMAT));
         Process server = new ProcessBuilder("bash", "-c", "exec " + START)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("server.log").toFile())
+                .redirectOutput(directory.resolve("server.log").toFile())
                 .start();
         try {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> !server.isAlive()
-                            || Files.readString(folder.resolve("server.log")).contains("Ready: "));
+                            || Files.readString(directory.resolve("server.log")).contains("Ready: "));
             assertThat(server.isAlive())
-                    .as(Files.readString(folder.resolve("server.log")))
+                    .as(Files.readString(directory.resolve("server.log")))
                     .isTrue();
             assertThat(run(first.get(2)).output()).contains("Created topic hello");
             assertThat(run(blocks("Delegation tokens").get(0)).output()).contains("User:admin", "User:scheduler");
@@ -82,14 +82,14 @@ class SecurityGuideST {
         }
     }
 
-    /** What further sections of the page ask for; a start with them refuses what it does not know. */
+    /** The settings from later sections of the guide. Startup fails if one of them is unknown. */
     private String settings() {
         return String.join(
                 "\n",
                 "cat >> secure.properties <<END",
                 blocks("Enable ACLs").get(0).strip(),
                 "delegation.token.secret.key=secret",
-                "log.dirs=" + folder.resolve("data"),
+                "log.dirs=" + directory.resolve("data"),
                 "http.listener=",
                 "END",
                 "");
@@ -109,7 +109,7 @@ class SecurityGuideST {
     private Command run(String commands) throws Exception {
         String path = Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH");
         Command done = Command.exec(
-                90, Map.of("PATH", path), List.of("bash", "-ec", "cd \"$0\"\n" + commands, folder.toString()));
+                90, Map.of("PATH", path), List.of("bash", "-ec", "cd \"$0\"\n" + commands, directory.toString()));
         assertThat(done.code()).as(commands + done).isZero();
         return done;
     }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShareGroupIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, String> SMALL = Map.of(
             "offsets.topic.num.partitions", "1",
             "share.coordinator.state.topic.num.partitions", "2",
@@ -65,7 +65,7 @@ class ShareGroupIT {
             List<String> done = new ArrayList<>();
             try (var first = consumer(server);
                     var second = consumer(server)) {
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     done.addAll(take(first, record -> AcknowledgeType.ACCEPT));
                     done.addAll(take(second, record -> AcknowledgeType.ACCEPT));
                     return done.size() >= 20;
@@ -78,7 +78,7 @@ class ShareGroupIT {
                 var consumer = consumer(server)) {
             produce(server, 20, 25);
             List<String> more = new ArrayList<>();
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 more.addAll(take(consumer, record -> AcknowledgeType.ACCEPT));
                 return more.size() >= 5;
             });
@@ -115,12 +115,12 @@ class ShareGroupIT {
                     default -> AcknowledgeType.ACCEPT;
                 };
             };
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 take(consumer, judge);
                 return deliveries.getOrDefault("job-1", 0) == 3;
             });
             produce(server, 3, 4);
-            await().atMost(PATIENCE).until(() -> take(consumer, judge).contains("job-3"));
+            await().atMost(TIMEOUT).until(() -> take(consumer, judge).contains("job-3"));
             assertThat(deliveries).isEqualTo(Map.of("job-0", 1, "job-1", 3, "job-2", 1, "job-3", 1));
         }
     }
@@ -134,11 +134,11 @@ class ShareGroupIT {
             produce(server, 0, 1);
             try (var sleeper = consumer(server);
                     var other = consumer(server)) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> sleeper.poll(Duration.ofMillis(200)).count() == 1);
                 // Only the sleeper's lock is short; the other member's must last until it has acknowledged.
                 configure(admin, "share.record.lock.duration.ms", "30000");
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() ->
                                 take(other, record -> AcknowledgeType.ACCEPT).contains("job-0"));
             }
@@ -171,7 +171,7 @@ class ShareGroupIT {
                 reader.assign(List.of(new TopicPartition(dead, 0)));
                 reader.seekToBeginning(reader.assignment());
                 List<String> found = new ArrayList<>();
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     take(
                             consumer,
                             record -> record.value().equals("job-0") ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT);
@@ -184,19 +184,19 @@ class ShareGroupIT {
     }
 
     @Test
-    void aFetchWaitsForItsLeastNumberOfBytes() throws Exception {
-        int leastBytes = 3_000;
+    void aFetchWaitsForItsMinimumNumberOfBytes() throws Exception {
+        int minBytes = 3_000;
         String job = "x".repeat(100);
         try (SmallServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 1);
-            Map<String, Object> patient = Map.of("fetch.min.bytes", leastBytes, "fetch.max.wait.ms", 10_000);
-            try (var consumer = consumer(server, patient);
+            Map<String, Object> withLongTimeout = Map.of("fetch.min.bytes", minBytes, "fetch.max.wait.ms", 10_000);
+            try (var consumer = consumer(server, withLongTimeout);
                     KafkaProducer<String, String> producer = producer(server)) {
                 // Fetches end by their time as well: then the next one shows it.
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     producer.send(new ProducerRecord<>(TOPIC, job)).get(30, TimeUnit.SECONDS);
-                    return consumer.poll(Duration.ofMillis(1)).count() * job.length() > leastBytes / 3;
+                    return consumer.poll(Duration.ofMillis(1)).count() * job.length() > minBytes / 3;
                 });
             }
         }
@@ -211,7 +211,7 @@ class ShareGroupIT {
             produce(server, 0, 10);
             try (var consumer = consumer(server)) {
                 List<String> done = new ArrayList<>();
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     done.addAll(take(consumer, record -> AcknowledgeType.ACCEPT));
                     return done.size() == 10;
                 });
@@ -221,7 +221,7 @@ class ShareGroupIT {
             assertThat(offset(admin, partition).startOffset()).isEqualTo(7);
             try (var consumer = consumer(server)) {
                 TreeSet<String> again = new TreeSet<>();
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     again.addAll(take(consumer, record -> AcknowledgeType.ACCEPT));
                     return again.size() == 3;
                 });
@@ -264,7 +264,7 @@ class ShareGroupIT {
                             "record_limit",
                             "max.poll.records",
                             "7"))) {
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     done.addAll(take(consumer, record -> AcknowledgeType.ACCEPT));
                     return done.size() >= 90;
                 });
@@ -317,7 +317,7 @@ class ShareGroupIT {
         return consumer;
     }
 
-    /** Polls once, says what {@code judge} thinks of each record, and waits until the broker knows it. */
+    /** Polls once, acknowledges each record as {@code judge} decides, and waits for the broker's confirmation. */
     private static List<String> take(
             KafkaShareConsumer<String, String> consumer,
             Function<ConsumerRecord<String, String>, AcknowledgeType> judge) {

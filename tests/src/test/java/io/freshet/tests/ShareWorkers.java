@@ -36,7 +36,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  */
 final class ShareWorkers implements AutoCloseable {
     private static final int CONSUMERS = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Clients clients;
     private final String group;
@@ -44,7 +44,7 @@ final class ShareWorkers implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Set<String> sent = ConcurrentHashMap.newKeySet();
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
-    /** How often the brokers have said that a record is done. */
+    /** How many times the brokers confirmed that each record was accepted. */
     private final Map<String, Integer> accepted = new ConcurrentHashMap<>();
 
     private final Set<Integer> progressed = ConcurrentHashMap.newKeySet();
@@ -132,16 +132,16 @@ final class ShareWorkers implements AutoCloseable {
     void awaitProgress() {
         progressed.clear();
         await("records of all partitions are accepted")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> progressed.size() == partitions.size());
     }
 
     void finishAndVerify() throws Exception {
         isProducing = false;
         threads.get(0).join();
-        await("all records are delivered").atMost(PATIENCE).until(() -> delivered.containsAll(sent));
+        await("all records are delivered").atMost(TIMEOUT).until(() -> delivered.containsAll(sent));
         try (Admin admin = clients.admin()) {
-            await("nothing is left to do").atMost(PATIENCE).until(() -> lag(admin) == 0);
+            await("nothing is left to do").atMost(TIMEOUT).until(() -> lag(admin) == 0);
         }
         assertThat(accepted)
                 .isNotEmpty()

@@ -32,13 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Eight groups replay the same cold data and cost the object store hardly more than one. Size:
- * {@code -Dfreshet.replay.mib} (256).
+ * Eight groups replay the same cold data with little more object store traffic than one. Size: {@code -Dfreshet.replay.mib} (256).
  *
- * <p>Only with room for all is that decided by the code: a block is read once and stays. Where memory holds a quarter, a
- * group that the machine runs late finds the blocks of the first ones gone, so the ratio of bytes tells of the scheduler
- * (1.0 on a quiet machine, 1.4 on a loaded one). There the ratio is printed, and the test asserts only what holds on any
- * machine: that the groups share.
+ * <p>This is deterministic only if all data fits in memory, so that each block is read once. If only a quarter fits, a group that is
+ * scheduled late finds the earlier groups' blocks evicted, so the byte ratio depends on the scheduler (1.0 on an idle machine, 1.4 on a
+ * loaded one). In that case the test prints the ratio and asserts only that the groups share reads, which holds on any machine.
  */
 @Slow.Storage
 @RunsAlone
@@ -57,13 +55,13 @@ class SharedReplayST {
     private final long records = mib * MIB / VALUE_BYTES;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private int httpPort;
 
     @Test
     void fromS3WithRoomForAll() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), "replay")) {
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "replay")) {
             long room = Math.max(128, mib * 3);
             try (FreshetProcess server = start(
                     s3.credentials(),
@@ -83,7 +81,7 @@ class SharedReplayST {
     }
 
     @Test
-    void fromAFolderWithRoomForAQuarter() throws Exception {
+    void fromADirectoryWithRoomForAQuarter() throws Exception {
         try (FreshetProcess server = start(Map.of(), mib / 4)) {
             fill(server);
             long one = replay(server, 1, Duration.ZERO);
@@ -104,7 +102,7 @@ class SharedReplayST {
                 Map.of(),
                 mib / 4,
                 "--override",
-                "cache.disk.path=" + folder.resolve("disk/cache"),
+                "cache.disk.path=" + directory.resolve("disk/cache"),
                 "--override",
                 "cache.disk.bytes=" + 2 * mib * MIB)) {
             fill(server);
@@ -127,7 +125,7 @@ class SharedReplayST {
                 "--override",
                 "cache.block.bytes=" + cacheMib * MIB));
         all.addAll(Arrays.asList(options));
-        return FreshetProcess.start(folder.resolve("data"), environment, all.toArray(String[]::new));
+        return FreshetProcess.start(directory.resolve("data"), environment, all.toArray(String[]::new));
     }
 
     private void report(String what, long one, long all) {
@@ -136,7 +134,7 @@ class SharedReplayST {
                 what, one / (double) MIB, GROUPS, all / (double) MIB, (double) all / one);
     }
 
-    /** Starts the server anew, so that nothing is in memory, replays, and returns the bytes that the store gave. */
+    /** Restarts the server to clear its caches, replays, and returns the bytes read from the store. */
     private long replay(FreshetProcess server, int groups, Duration apart) throws Exception {
         assertThat(server.stop()).isZero();
         server.start();

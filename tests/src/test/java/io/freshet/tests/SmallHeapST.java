@@ -44,19 +44,19 @@ class SmallHeapST {
     private final long seed = Long.getLong("freshet.seed", 20260717);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"block", "s3"})
-    void refusesWritesAndStaysAliveWhileTheStoreDoesNotAnswer(String lane) throws Exception {
+    void rejectsWritesAndStaysAliveWhileTheStoreDoesNotRespond(String lane) throws Exception {
         int httpPort = FreshetProcess.freePort();
         Map<String, String> environment = new HashMap<>();
         environment.put("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=512m");
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             environment.putAll(s3.credentials());
             try (FreshetProcess server = FreshetProcess.start(
-                    folder.resolve("data"),
+                    directory.resolve("data"),
                     environment,
                     "--wal",
                     lane,
@@ -84,7 +84,7 @@ class SmallHeapST {
         proxy.set(FaultProxy.Fault.HANGS);
         await("writes come to a halt")
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> bulks.stream().allMatch(bulk -> bulk.refused.get() > 10));
+                .until(() -> bulks.stream().allMatch(bulk -> bulk.rejected.get() > 10));
         long acknowledged = acknowledged(bulks);
         await().during(Duration.ofSeconds(10))
                 .atMost(Duration.ofSeconds(12))
@@ -162,11 +162,11 @@ class SmallHeapST {
 
     /** A producer of large records that gives each one up after a few seconds. */
     private static final class Bulk {
-        private static final int MOST_BYTES = 900_000;
+        private static final int MAX_BYTES = 900_000;
 
         private final Map<Place, Long> acknowledged = new ConcurrentHashMap<>();
         private final List<Exception> strangeErrors = java.util.Collections.synchronizedList(new ArrayList<>());
-        private final AtomicLong refused = new AtomicLong();
+        private final AtomicLong rejected = new AtomicLong();
         private final AtomicBoolean running = new AtomicBoolean(true);
         private final KafkaProducer<byte[], byte[]> producer;
         private final Random random;
@@ -188,7 +188,7 @@ class SmallHeapST {
 
         private void run() {
             while (running.get()) {
-                byte[] value = new byte[random.nextInt(MOST_BYTES)];
+                byte[] value = new byte[random.nextInt(MAX_BYTES)];
                 random.nextBytes(value);
                 long checksum = checksum(value);
                 TopicPartition partition = new TopicPartition("bulk", random.nextInt(PARTITIONS));
@@ -198,7 +198,7 @@ class SmallHeapST {
                             if (error == null) {
                                 acknowledged.put(new Place(partition, metadata.offset()), checksum);
                             } else if (error instanceof RetriableException) {
-                                refused.incrementAndGet();
+                                rejected.incrementAndGet();
                             } else {
                                 strangeErrors.add(error);
                             }

@@ -73,7 +73,7 @@ final class SmallServer implements AutoCloseable {
     }
 
     /** Whether it would end its process by now. */
-    boolean hasGivenUp() {
+    boolean hasFailed() {
         return server.failure().isDone();
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the packaged server starts, refuses to start, and stops: messages and exit codes. */
+/** Tests the messages and exit codes of the packaged server on startup, failed startup and shutdown. */
 @Slow.Tools
 @LongRun
 class StartStopST {
@@ -37,23 +37,24 @@ class StartStopST {
     private static final String NODE_ID = "739117";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void recordTheClassArchive() throws Exception {
-        // The first start of a distribution records it; done here, no other start says so on its standard error.
+        // The first start of a distribution records the class archive. Doing that here keeps the notice out of the
+        // standard error of later starts.
         Command.run(60, Map.of(), "freshet", "up", "--override", "wal.no.such.key=1");
     }
 
     @Test
-    void ctrlCStopsCleanlyWhileASecondStartIsRefused() throws Exception {
+    void ctrlCStopsCleanlyWhileASecondStartIsRejected() throws Exception {
         try (FreshetProcess server =
                 FreshetProcess.startBy(List.of("env", "--default-signal=INT"), data(), Map.of(), small())) {
             Command second = up(data());
-            assertRefused(second, "is in use by another process; stop that process first");
+            assertRejected(second, "is in use by another process; stop that process first");
 
-            Command samePort = up(folder.resolve("other"), "--port", Integer.toString(server.port()));
-            assertRefused(samePort, "cannot bind localhost:" + server.port());
+            Command samePort = up(directory.resolve("other"), "--port", Integer.toString(server.port()));
+            assertRejected(samePort, "cannot bind localhost:" + server.port());
 
             long begin = System.nanoTime();
             assertThat(server.interrupt()).isEqualTo(130);
@@ -66,14 +67,14 @@ class StartStopST {
     @Test
     void aTakenHttpPortIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            Command refused = up(data(), "--http-port", Integer.toString(taken.getLocalPort()));
-            assertRefused(refused, "Failed to bind the HTTP listener to localhost:" + taken.getLocalPort());
+            Command rejected = up(data(), "--http-port", Integer.toString(taken.getLocalPort()));
+            assertRejected(rejected, "Failed to bind the HTTP listener to localhost:" + taken.getLocalPort());
         }
     }
 
     @Test
     void anUnknownKeyGetsTheNearestOne() throws Exception {
-        assertRefused(
+        assertRejected(
                 up(data(), "--override", "log.retention.hour=3"),
                 "'log.retention.hour' is not a configuration key; did you mean 'log.retention.hours'?");
     }
@@ -82,10 +83,10 @@ class StartStopST {
     void aWalThatCannotBeFilledIsGivenBack() throws Exception {
         List<String> command = new ArrayList<>(limited(40, Command.script("freshet"), "up"));
         command.addAll(List.of("--data", data().toString(), "--port", "0", "--http-port", "0"));
-        Command refused = Command.exec(30, Map.of(), command);
+        Command rejected = Command.exec(30, Map.of(), command);
         Path wal = data().resolve("wal/block.wal");
-        assertRefused(
-                refused,
+        assertRejected(
+                rejected,
                 "The WAL " + wal + " needs ",
                 " more bytes, but writing them failed (java.io.IOException: File too large)",
                 " bytes free before",
@@ -102,10 +103,10 @@ class StartStopST {
     @Test
     void aDiskWithoutRoomForTheWalIsExplained() throws Exception {
         long wanted = 1L << 50;
-        Command refused = up(
+        Command rejected = up(
                 data(), "--override", "wal.capacity.bytes=" + wanted, "--override", "cache.tail.bytes=" + 2 * wanted);
-        assertRefused(
-                refused,
+        assertRejected(
+                rejected,
                 "The WAL " + data().resolve("wal/block.wal") + " needs " + wanted + " more bytes",
                 "its file system has only ",
                 " bytes free: free some space, move the WAL, or configure a smaller one");
@@ -143,12 +144,12 @@ class StartStopST {
 
     @Test
     void anObjectStoreThatCannotBeUsedIsExplained() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), "here")) {
-            assertRefused(
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "here")) {
+            assertRejected(
                     up(s3.credentials(), data(), "--bucket", s3.uri("elsewhere")),
                     "s3://elsewhere",
                     "check that the bucket exists");
-            assertRefused(
+            assertRejected(
                     up(
                             Map.of("AWS_ACCESS_KEY_ID", "access", "AWS_SECRET_ACCESS_KEY", "wrong"),
                             data(),
@@ -156,12 +157,12 @@ class StartStopST {
                             s3.uri("here")),
                     "check the credentials");
         }
-        // Bound, and not listening: nobody else is given the port, neither a listener nor a connection to itself.
+        // Bind without listening, so that neither another listener nor a self-connection can get the port.
         try (Socket held = new Socket()) {
             held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String nowhere =
                     "s3://here?endpoint=http://127.0.0.1:" + held.getLocalPort() + "&region=us-east-1&pathStyle=true";
-            assertRefused(
+            assertRejected(
                     up(Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"), data(), "--bucket", nowhere),
                     "Connection refused",
                     "check the endpoint and the network");
@@ -170,7 +171,7 @@ class StartStopST {
 
     @Test
     void kafkasOwnScriptsFormatStartAndStop() throws Exception {
-        Path properties = folder.resolve("server.properties");
+        Path properties = directory.resolve("server.properties");
         int port = FreshetProcess.freePort();
         Files.writeString(
                 properties,
@@ -187,7 +188,7 @@ class StartStopST {
                         SMALL_WAL,
                         ""));
         String file = properties.toString();
-        assertRefused(
+        assertRejected(
                 Command.run(30, Map.of(), "freshet-server-start.sh", file),
                 "is not formatted; run bin/kafka-storage.sh format");
         assertThat(data()).doesNotExist();
@@ -203,21 +204,21 @@ class StartStopST {
                         .output())
                 .contains(id, NODE_ID);
 
-        Path logs = folder.resolve("logs");
+        Path logs = directory.resolve("logs");
         Command started =
                 Command.run(30, Map.of("LOG_DIR", logs.toString()), "freshet-server-start.sh", "-daemon", file);
         assertThat(started.code()).isZero();
         long pid = Long.parseLong(started.output().replaceAll("(?s).*pid (\\d+);.*", "$1"));
         try {
-            Path said = logs.resolve("freshet.out");
+            Path reported = logs.resolve("freshet.out");
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> Files.readString(said).contains("Ready: node " + NODE_ID));
+                    .until(() -> Files.readString(reported).contains("Ready: node " + NODE_ID));
             Command stopped = Command.run(30, Map.of(), "freshet-server-stop.sh", "--node-id=" + NODE_ID);
             assertThat(stopped.code()).as(stopped.toString()).isZero();
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> Files.readString(said).contains("Stopped"));
+                    .until(() -> Files.readString(reported).contains("Stopped"));
         } finally {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         }
@@ -264,8 +265,8 @@ class StartStopST {
         }
     }
 
-    /** Exit code 1 and one line that says all. */
-    private static void assertRefused(Command command, String... reasons) {
+    /** Expects exit code 1 and a single line with all the reasons. */
+    private static void assertRejected(Command command, String... reasons) {
         assertThat(command.code()).as(command.toString()).isEqualTo(1);
         assertThat(command.errors().lines().filter(line -> !line.contains(" INFO ")))
                 .as(command.toString())
@@ -284,7 +285,7 @@ class StartStopST {
     }
 
     private Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     private static String[] small() {

@@ -66,16 +66,16 @@ class StorageFsckIT {
     private final ObjectMapper json = new ObjectMapper();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path bucket;
     private Path map;
 
     @BeforeEach
-    void makeFolders() throws IOException {
-        bucket = Files.createDirectory(folder.resolve("bucket"));
+    void createDirectories() throws IOException {
+        bucket = Files.createDirectory(directory.resolve("bucket"));
         map = Files.writeString(
-                folder.resolve("map.json"), "[{\"streamId\":1,\"topic\":\"" + TOPIC + "\",\"partition\":0}]");
+                directory.resolve("map.json"), "[{\"streamId\":1,\"topic\":\"" + TOPIC + "\",\"partition\":0}]");
     }
 
     private record Result(int code, String output, String errors) {}
@@ -147,7 +147,7 @@ class StorageFsckIT {
 
     /** What a crash leaves of the bucket. */
     private Path crashImage() throws IOException {
-        Path image = folder.resolve("image");
+        Path image = directory.resolve("image");
         for (Path file : files(bucket)) {
             Path copy = image.resolve(bucket.relativize(file).toString());
             Files.createDirectories(copy.getParent());
@@ -172,7 +172,7 @@ class StorageFsckIT {
 
     @Test
     void fsckOfARunningNodeFindsMissingDamagedAndStrangeSlots() throws Exception {
-        try (SmallServer server = start(folder.resolve("data"), bucket, "s3")) {
+        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             Result clean = storage("fsck", "--http", server.http(), "--deep", "--output", "json");
@@ -181,8 +181,8 @@ class StorageFsckIT {
             assertThat(json.readTree(clean.output()).get("slots").asLong()).isGreaterThanOrEqualTo(RECORDS);
 
             List<Path> slots = files(bucket.resolve("wal"));
-            String sound = slots.get(1).toString();
-            assertThat(storage("dump", sound).code()).isZero();
+            String intact = slots.get(1).toString();
+            assertThat(storage("dump", intact).code()).isZero();
             Files.delete(slots.get(2));
             Files.copy(slots.get(4), slots.get(3), StandardCopyOption.REPLACE_EXISTING);
             flip(slots.get(5), 150);
@@ -215,13 +215,13 @@ class StorageFsckIT {
     @Test
     void slotsOfASealedWalAreVerifiedUpToItsSeal() throws Exception {
         Path image;
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (SmallServer server = start(data, bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             image = crashImage();
         }
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(image, rebuilt).code()).isZero();
         try (SmallServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).hasSize(RECORDS);
@@ -244,13 +244,13 @@ class StorageFsckIT {
     void walsOfOtherNodesCountAfterARebuild() throws Exception {
         List<String> before;
         Path image;
-        try (SmallServer server = start(folder.resolve("data"), bucket, "s3")) {
+        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
             image = crashImage();
         }
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(image, rebuilt, "--node-id", "2").code()).isZero();
         for (int start = 0; start < 2; start++) {
             try (SmallServer server = start(rebuilt, image, "s3", Map.of("node.id", "2"))) {
@@ -264,7 +264,7 @@ class StorageFsckIT {
     void lossInTheWalIsAcceptedOnlyWhenAsked(String loss) throws Exception {
         Path image;
         List<String> before;
-        try (SmallServer server = start(folder.resolve("data"), bucket, "s3")) {
+        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
@@ -277,10 +277,10 @@ class StorageFsckIT {
             case "damaged" -> flip(victim, 150);
             default -> Files.copy(slots.get(6), victim, StandardCopyOption.REPLACE_EXISTING);
         }
-        Path rebuilt = folder.resolve("rebuilt");
-        Result refused = rebuild(image, rebuilt);
-        assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.output()).contains("MISSING stream 1", "Nothing was written");
+        Path rebuilt = directory.resolve("rebuilt");
+        Result rejected = rebuild(image, rebuilt);
+        assertThat(rejected.code()).isEqualTo(1);
+        assertThat(rejected.output()).contains("MISSING stream 1", "Nothing was written");
         assertThat(rebuilt).doesNotExist();
         Result accepted = rebuild(image, rebuilt, "--accept-loss");
         assertThat(accepted.code()).as(accepted.toString()).isEqualTo(1);
@@ -296,16 +296,16 @@ class StorageFsckIT {
     }
 
     @Test
-    void aSlotThatTheBucketLostStopsTheStartUntilItIsRestoredOrGivenUp() throws Exception {
+    void aSlotThatTheBucketLostStopsTheStartUntilItIsRestoredOrDiscarded() throws Exception {
         Path image;
         List<String> before;
-        try (SmallServer server = start(folder.resolve("data"), bucket, "s3")) {
+        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
             image = crashImage();
         }
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(image, rebuilt).code()).isZero();
         Path lost = files(image.resolve("wal")).get(7);
         Files.delete(lost);
@@ -314,9 +314,9 @@ class StorageFsckIT {
                 .hasMessageContaining("'" + key + "' of an S3 WAL is missing")
                 .hasMessageContaining("freshet storage end-wal " + key + " --accept-loss");
         String[] command = {"end-wal", key, "--bucket", image.toUri().toString(), "--accept-loss"};
-        Result asked = storage(Arrays.copyOf(command, 4));
-        assertThat(asked.code()).as(asked.toString()).isEqualTo(1);
-        assertThat(asked.output()).contains("Nothing was written");
+        Result requested = storage(Arrays.copyOf(command, 4));
+        assertThat(requested.code()).as(requested.toString()).isEqualTo(1);
+        assertThat(requested.output()).contains("Nothing was written");
         assertThat(lost).doesNotExist();
         Result ended = storage(command);
         assertThat(ended.code()).as(ended.toString()).isZero();
@@ -366,7 +366,7 @@ class StorageFsckIT {
         TopicState offsetsTopic;
         Path image;
         try (SmallServer server =
-                        start(folder.resolve("data"), bucket, "s3", Map.of("offsets.topic.num.partitions", "7"));
+                        start(directory.resolve("data"), bucket, "s3", Map.of("offsets.topic.num.partitions", "7"));
                 Admin admin = new Clients(server.bootstrap()).admin();
                 KafkaConsumer<byte[], byte[]> consumer = member(server)) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 2, Map.of());
@@ -387,7 +387,7 @@ class StorageFsckIT {
                      {"streamId": %d, "topic": "__consumer_offsets", "partition": %d}]
                     """.formatted(savedStream(TOPIC, 0), savedStream(offsets, partition), partition));
         }
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         Map<String, String> settings = Map.of(
                 "node.id", "3",
                 "process.roles", "broker,controller",
@@ -400,7 +400,7 @@ class StorageFsckIT {
                 "log.retention.bytes", "1",
                 "log.cleanup.policy", "compact,delete");
         Path config = Files.write(
-                folder.resolve("server.properties"),
+                directory.resolve("server.properties"),
                 Stream.concat(
                                 settings.entrySet().stream().map(Object::toString),
                                 Stream.of(
@@ -448,7 +448,7 @@ class StorageFsckIT {
 
     @Test
     void aRebuildRejectsAnInvalidCredentialWithoutPrintingIt() {
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         Result result = rebuild(bucket, rebuilt, "--add-scram", "SCRAM-SHA-256=name=admin,password=hunter2");
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.errors()).contains("--add-scram value 1").doesNotContain("hunter2");
@@ -457,7 +457,7 @@ class StorageFsckIT {
 
     /** Three lives of a server, each with an epoch and an object of its own; returns what a consumer saw. */
     private List<String> liveThrice() throws Exception {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         List<String> seen = List.of();
         for (int life = 0; life < 3; life++) {
             try (SmallServer server = start(data, bucket, "block")) {
@@ -475,12 +475,12 @@ class StorageFsckIT {
     @Test
     void aSurvivingBlockWalCountsAfterARebuild() throws Exception {
         liveThrice();
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         start(data, bucket, "block").close();
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         List<String> before;
         Path image;
-        Path wal = folder.resolve("volume");
+        Path wal = directory.resolve("volume");
         try (SmallServer server = start(data, bucket, "block")) {
             produce(server, 5);
             before = consume(server);
@@ -503,10 +503,10 @@ class StorageFsckIT {
         List<Path> objects = files(bucket.resolve("data"));
         assertThat(objects).hasSize(3);
         Files.delete(objects.get(1));
-        Path rebuilt = folder.resolve("rebuilt");
-        Result refused = rebuild(bucket, rebuilt);
-        assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.output()).contains("GAP stream 1 [10, 20)", "Nothing was written");
+        Path rebuilt = directory.resolve("rebuilt");
+        Result rejected = rebuild(bucket, rebuilt);
+        assertThat(rejected.code()).isEqualTo(1);
+        assertThat(rejected.output()).contains("GAP stream 1 [10, 20)", "Nothing was written");
         assertThat(rebuilt).doesNotExist();
         Result accepted = rebuild(bucket, rebuilt, "--accept-loss");
         assertThat(accepted.code()).isEqualTo(1);
@@ -522,7 +522,7 @@ class StorageFsckIT {
     void aDamagedObjectIsLeftOutWhenLossIsAccepted() throws Exception {
         List<String> before = liveThrice();
         flip(files(bucket.resolve("data")).get(2), 150);
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(bucket, rebuilt, "--deep").output()).contains("DAMAGED data/", "Nothing was written");
         assertThat(rebuild(bucket, rebuilt, "--deep", "--accept-loss").output()).contains("offsets [0, 20)");
         try (SmallServer server = start(rebuilt, bucket, "block")) {
@@ -557,7 +557,7 @@ class StorageFsckIT {
         write(5001, moved(batches.subList(0, 15), 10), history.subList(0, 1), producers);
         write(5002, batches.subList(25, 30), history, producers);
 
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         Result result = rebuild(bucket, rebuilt, "--deep");
         assertThat(result.code()).as(result.toString()).isZero();
         assertThat(result.output()).contains("offsets [0, 30) in 3 segments", "3 of 6 objects");

@@ -42,15 +42,15 @@ class StorageRestoreIT {
     private final Map<String, String> settings = new HashMap<>();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path bucket;
     private Path image;
 
     @BeforeEach
     void configure() throws IOException {
-        bucket = Files.createDirectory(folder.resolve("bucket"));
-        image = folder.resolve("image");
+        bucket = Files.createDirectory(directory.resolve("bucket"));
+        image = directory.resolve("image");
         String controller = "127.0.0.1:" + FreshetProcess.freePort();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", "1");
@@ -71,7 +71,7 @@ class StorageRestoreIT {
             upload(producer);
             copy("data");
             Path first = image;
-            image = folder.resolve("later");
+            image = directory.resolve("later");
             copy(first, "meta");
             upload(producer);
             upload(producer);
@@ -145,7 +145,7 @@ class StorageRestoreIT {
     private record Result(int code, String output) {}
 
     private SmallServer start(String data) {
-        return SmallServer.start(folder.resolve(data), 0, WalDevices.ofThisMachine(), settings);
+        return SmallServer.start(directory.resolve(data), 0, WalDevices.ofThisMachine(), settings);
     }
 
     private static KafkaProducer<byte[], byte[]> producer(SmallServer server) throws Exception {
@@ -181,9 +181,9 @@ class StorageRestoreIT {
     private Result run(Path store, String data, String... options) throws IOException {
         Map<String, String> values = new HashMap<>(settings);
         values.put("storage.uri", store.toUri().toString());
-        values.put("log.dirs", folder.resolve(data).toString());
+        values.put("log.dirs", directory.resolve(data).toString());
         Path config = Files.write(
-                folder.resolve("server.properties"),
+                directory.resolve("server.properties"),
                 values.entrySet().stream().map(Object::toString).toList());
         List<String> arguments = new ArrayList<>(List.of("restore", "--config", config.toString()));
         arguments.addAll(List.of(options));

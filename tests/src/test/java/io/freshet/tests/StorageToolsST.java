@@ -42,25 +42,25 @@ class StorageToolsST {
     private final ObjectMapper json = new ObjectMapper();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void topicsComeBackFromAFolderOfObjects() throws Exception {
-        String bucket = folder.resolve("bucket").toUri().toString();
+    void topicsComeBackFromADirectoryOfObjects() throws Exception {
+        String bucket = directory.resolve("bucket").toUri().toString();
         loseTheQuorumAndRebuild(Map.of(), bucket);
     }
 
     @Test
     void topicsComeBackFromS3() throws Exception {
-        try (S3Server s3 = S3Server.start(folder.resolve("s3"), "tools")) {
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "tools")) {
             loseTheQuorumAndRebuild(s3.credentials(), s3.uri("tools"));
         }
     }
 
     @Test
     void recordsThatOnlyTheS3WalHoldsComeBack() throws Exception {
-        String bucket = folder.resolve("bucket").toUri().toString();
-        Path data = folder.resolve("data");
+        String bucket = directory.resolve("bucket").toUri().toString();
+        Path data = directory.resolve("data");
         String[] options = {
             "--bucket",
             bucket,
@@ -79,8 +79,8 @@ class StorageToolsST {
             server.kill9();
         }
         delete(data);
-        Path map = Files.writeString(folder.resolve("map.json"), mapOf());
-        Path rebuilt = folder.resolve("rebuilt");
+        Path map = Files.writeString(directory.resolve("map.json"), mapOf());
+        Path rebuilt = directory.resolve("rebuilt");
         Command command = storage(
                 Map.of(),
                 "fsck",
@@ -99,8 +99,8 @@ class StorageToolsST {
 
     @Test
     void topicsKeepTheirNamesIfTheBucketMirrorsTheMetadata() throws Exception {
-        String bucket = folder.resolve("bucket").toUri().toString();
-        Path data = folder.resolve("data");
+        String bucket = directory.resolve("bucket").toUri().toString();
+        Path data = directory.resolve("data");
         List<String> before;
         try (FreshetProcess server = FreshetProcess.start(data, "--bucket", bucket, "--wal", "s3")) {
             createTopics(server);
@@ -111,7 +111,7 @@ class StorageToolsST {
             server.kill9();
         }
         delete(data);
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         Command command = storage(Map.of(), "fsck", "--rebuild", "--bucket", bucket, "--data", rebuilt.toString());
         assertThat(command.code()).as(command.toString()).isZero();
         assertThat(command.output()).contains("orders-1: stream", "empty-0: stream");
@@ -130,7 +130,7 @@ class StorageToolsST {
 
     @Test
     void aRunningServersStorageIsShownAndItsDamageFound() throws Exception {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         String http = "localhost:" + FreshetProcess.freePort();
         try (FreshetProcess server = FreshetProcess.start(
                 data, "--override", "http.listener=" + http, "--override", "storage.upload.interval.ms=200")) {
@@ -185,9 +185,9 @@ class StorageToolsST {
     private void dumpAndDamage(Path object) throws Exception {
         String id = Long.toString(Long.parseLong(object.getFileName().toString(), 16));
         String bucket = object.getParent().getParent().getParent().toUri().toString();
-        Command sound = storage(Map.of(), "dump", id, "--bucket", bucket, "--records", "--output", "json");
-        assertThat(sound.code()).as(sound.toString()).isZero();
-        JsonNode dump = json.readTree(sound.output());
+        Command intact = storage(Map.of(), "dump", id, "--bucket", bucket, "--records", "--output", "json");
+        assertThat(intact.code()).as(intact.toString()).isZero();
+        JsonNode dump = json.readTree(intact.output());
         assertThat(dump.get("objectId").asText()).isEqualTo(id);
         assertThat(dump.get("blocks")
                         .get(0)
@@ -228,7 +228,7 @@ class StorageToolsST {
     }
 
     private void loseTheQuorumAndRebuild(Map<String, String> environment, String bucket) throws Exception {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         List<String> before;
         try (FreshetProcess server = FreshetProcess.start(
                 data,
@@ -248,8 +248,8 @@ class StorageToolsST {
             server.stop();
         }
         delete(data);
-        Path map = Files.writeString(folder.resolve("map.json"), mapOf());
-        Path rebuilt = folder.resolve("rebuilt");
+        Path map = Files.writeString(directory.resolve("map.json"), mapOf());
+        Path rebuilt = directory.resolve("rebuilt");
         Command command = storage(
                 environment,
                 "fsck",
@@ -342,8 +342,8 @@ class StorageToolsST {
         return Command.run(120, environment, "freshet", all);
     }
 
-    private static List<Path> objects(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static List<Path> objects(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
                     .sorted(Comparator.comparing(Path::getFileName))
                     .toList();

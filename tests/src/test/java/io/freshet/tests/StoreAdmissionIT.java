@@ -46,15 +46,15 @@ class StoreAdmissionIT {
     Path temp;
 
     @Test
-    void aSecondClusterIsRefusedBeforeItWritesAnything() throws Exception {
+    void aSecondClusterIsRejectedBeforeItWritesAnything() throws Exception {
         String first = run("first", "off", "a");
         Set<String> before = files("store");
-        assertRefused("second", "off", true, first, "is not formatted");
+        assertRejected("second", "off", true, first, "is not formatted");
         assertThat(temp.resolve("second/meta.properties")).doesNotExist();
         String second = MetadataFormat.newClusterId(Randomness.secure());
         MetadataFormat.format(temp.resolve("second"), second, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
         for (String mirror : List.of("off", "async")) {
-            assertRefused("second", mirror, false, first, second, "storage claim");
+            assertRejected("second", mirror, false, first, second, "storage claim");
         }
         assertThat(files("store")).isEqualTo(before);
         assertThat(run("first", "off", "b")).isEqualTo(first);
@@ -67,7 +67,7 @@ class StoreAdmissionIT {
                 .isZero();
         run("first", "off", "b");
         MetadataFormat.format(temp.resolve("second"), cluster, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
-        assertRefused("second", "off", false, cluster, "an earlier cluster with the same ID");
+        assertRejected("second", "off", false, cluster, "an earlier cluster with the same ID");
     }
 
     @Test
@@ -85,19 +85,19 @@ class StoreAdmissionIT {
         String cluster = run("first", "off", "a");
         Set<String> before = files("store");
         MetadataFormat.format(temp.resolve("second"), cluster, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
-        assertRefused("second", "off", false, cluster, "an earlier cluster with the same ID");
+        assertRejected("second", "off", false, cluster, "an earlier cluster with the same ID");
         assertThat(files("store")).isEqualTo(before);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "async", "sync"})
-    void aStoreThatIsNotMountedIsNotMadeAnew(String mirror) throws Exception {
+    void aStoreThatIsNotMountedIsNotRecreated(String mirror) throws Exception {
         String cluster = run("data", mirror, "a");
         Files.move(temp.resolve("store"), temp.resolve("unmounted"));
-        assertRefused("data", mirror, false, cluster, "may not be mounted", "orders-0");
+        assertRejected("data", mirror, false, cluster, "may not be mounted", "orders-0");
         assertThat(temp.resolve("store")).doesNotExist();
         Files.createDirectory(temp.resolve("store")); // the mount point is there, the volume is not
-        assertRefused("data", mirror, false, cluster, "may not be mounted");
+        assertRejected("data", mirror, false, cluster, "may not be mounted");
         assertThat(files("store")).isEmpty();
         Files.delete(temp.resolve("store"));
         Files.move(temp.resolve("unmounted"), temp.resolve("store"));
@@ -114,56 +114,56 @@ class StoreAdmissionIT {
         }
         Files.move(temp.resolve("store"), temp.resolve("unmounted"));
         Files.createDirectory(temp.resolve("store"));
-        assertRefused("data", mirror, false, cluster, "may not be mounted", "--accept-loss 0");
+        assertRejected("data", mirror, false, cluster, "may not be mounted", "--accept-loss 0");
         assertThat(files("store")).isEmpty();
         assertThat(storage("claim", "--cluster-id", cluster, "--accept-loss", "0"))
                 .isZero();
         run("data", mirror, "a");
         Files.move(temp.resolve("store"), temp.resolve("used"));
         Files.move(temp.resolve("unmounted"), temp.resolve("store"));
-        assertRefused("data", mirror, false, cluster, "may not be mounted");
+        assertRejected("data", mirror, false, cluster, "may not be mounted");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "async"})
-    void anOlderCopyOfTheStoreIsRefused(String mirror) throws Exception {
+    void anOlderCopyOfTheStoreIsRejected(String mirror) throws Exception {
         String cluster = run("data", mirror, "a");
         copy("store", "yesterday");
         run("data", mirror, "b");
         Files.move(temp.resolve("store"), temp.resolve("today"));
         Files.move(temp.resolve("yesterday"), temp.resolve("store"));
         Set<String> before = files("store");
-        assertRefused("data", mirror, false, cluster, "an older copy", "--accept-loss");
+        assertRejected("data", mirror, false, cluster, "an older copy", "--accept-loss");
         assertThat(files("store")).isEqualTo(before);
     }
 
     @Test
-    void aStoreThatSaysNothingIsClaimedByWhoKnowsItsObjects() throws Exception {
+    void aStoreWithoutAnOwnerIsClaimedByWhoKnowsItsObjects() throws Exception {
         String cluster = run("data", "off", "a");
         Files.delete(temp.resolve("store/meta/owner"));
         Files.delete(temp.resolve("data/store.owner"));
-        assertRefused("other", "off", true, "data/");
+        assertRejected("other", "off", true, "data/");
         assertThat(run("data", "off", "b")).isEqualTo(cluster);
         assertThat(temp.resolve("store/meta/owner")).content().startsWith("freshet-store 1 " + cluster + " 0 ");
     }
 
     @Test
-    void aStoreIsHandedOverByWordOnly() throws Exception {
+    void aStoreIsHandedOverOnlyWithConfirmation() throws Exception {
         String first = run("first", "async", "a");
         String second = MetadataFormat.newClusterId(Randomness.secure());
         MetadataFormat.format(temp.resolve("second"), second, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
         assertThat(storage("claim", "--cluster-id", second)).isEqualTo(1);
         assertThat(storage("claim", "--cluster-id", second, "--from", "somebody"))
                 .isEqualTo(1);
-        assertRefused("second", "async", false, first, second, "--from " + first);
+        assertRejected("second", "async", false, first, second, "--from " + first);
         assertThat(storage("claim", "--cluster-id", second, "--from", first)).isZero();
         assertThat(storage("claim", "--cluster-id", second, "--from", first)).isZero();
         assertThat(run("second", "async", "b")).isEqualTo(second);
-        assertRefused("first", "async", false, first, second);
+        assertRejected("first", "async", false, first, second);
     }
 
     @Test
-    void lossIsAcceptedByWordOnly() throws Exception {
+    void lossIsAcceptedOnlyWithConfirmation() throws Exception {
         String cluster = run("data", "off", "a");
         run("data", "off", "b");
         try (Stream<Path> objects = Files.walk(temp.resolve("store/data"))) {
@@ -171,8 +171,8 @@ class StoreAdmissionIT {
                     .min(Comparator.comparing(object -> object.getFileName().toString()))
                     .orElseThrow());
         }
-        String refusal = assertRefused("data", "off", false, "--accept-loss");
-        String newest = refusal.substring(refusal.lastIndexOf(' ') + 1);
+        String rejection = assertRejected("data", "off", false, "--accept-loss");
+        String newest = rejection.substring(rejection.lastIndexOf(' ') + 1);
         assertThat(storage("claim", "--cluster-id", cluster, "--accept-loss", newest))
                 .isZero();
         assertThat(run("data", "off", "c")).isEqualTo(cluster);
@@ -185,7 +185,7 @@ class StoreAdmissionIT {
         run("data", "off", "b");
         Files.move(temp.resolve("store"), temp.resolve("today"));
         Files.move(temp.resolve("yesterday"), temp.resolve("store"));
-        assertRefused("data", "off", false, "orders-0", "fsck --rebuild --accept-loss");
+        assertRejected("data", "off", false, "orders-0", "fsck --rebuild --accept-loss");
         assertThat(storage(
                         "fsck",
                         "--rebuild",
@@ -195,7 +195,7 @@ class StoreAdmissionIT {
                 .isZero();
         String rebuilt = run("rebuilt", "off", "c");
         assertThat(rebuilt).isNotEqualTo(cluster);
-        assertRefused("data", "off", false, cluster, rebuilt);
+        assertRejected("data", "off", false, cluster, rebuilt);
         assertThat(run("rebuilt", "off", "d")).isEqualTo(rebuilt);
     }
 
@@ -206,14 +206,14 @@ class StoreAdmissionIT {
         return new CommandLine(new StorageCommand()).execute(all);
     }
 
-    private String assertRefused(String directory, String mirror, boolean mayFormat, String... says) {
+    private String assertRejected(String directory, String mirror, boolean mayFormat, String... messages) {
         ServerConfig config = config(directory, mirror);
-        FreshetException refusal = catchThrowableOfType(
+        FreshetException rejection = catchThrowableOfType(
                 FreshetException.class,
                 () -> (mayFormat ? BrokerServer.startOrFormat(config) : BrokerServer.start(config)).close());
-        assertThat(refusal).hasMessageContainingAll(says);
-        assertThat(refusal.kind()).isEqualTo(ErrorKind.INVALID);
-        return String.valueOf(refusal.getMessage());
+        assertThat(rejection).hasMessageContainingAll(messages);
+        assertThat(rejection.kind()).isEqualTo(ErrorKind.INVALID);
+        return String.valueOf(rejection.getMessage());
     }
 
     /** Starts, writes one record, which is in an object when this returns, and gives the cluster's id. */
@@ -234,10 +234,10 @@ class StoreAdmissionIT {
         }
     }
 
-    private Set<String> files(String folder) throws IOException {
-        try (Stream<Path> all = Files.walk(temp.resolve(folder))) {
+    private Set<String> files(String directory) throws IOException {
+        try (Stream<Path> all = Files.walk(temp.resolve(directory))) {
             return new TreeSet<>(all.filter(Files::isRegularFile)
-                    .map(file -> temp.resolve(folder).relativize(file).toString())
+                    .map(file -> temp.resolve(directory).relativize(file).toString())
                     .toList());
         }
     }

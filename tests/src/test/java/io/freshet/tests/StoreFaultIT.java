@@ -30,14 +30,14 @@ class StoreFaultIT {
     private final long seed = Long.getLong("freshet.seed", 20260717);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private S3Server s3;
     private FaultProxy proxy;
 
     @BeforeEach
     void startStore() throws Exception {
-        s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
         proxy = FaultProxy.start(s3.port());
         System.setProperty("aws.accessKeyId", s3.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", s3.credentials().get("AWS_SECRET_ACCESS_KEY"));
@@ -75,7 +75,7 @@ class StoreFaultIT {
         int port = FreshetProcess.freePort();
         DurableWriters writers;
         try (SmallServer server =
-                SmallServer.start(folder.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
+                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
@@ -90,7 +90,7 @@ class StoreFaultIT {
                 assertThat(resumedMs)
                         .as("ms until the end of %s is noticed", fault)
                         .isLessThan(10_000);
-                assertThat(server.hasGivenUp())
+                assertThat(server.hasFailed())
                         .as("the server goes on after %s", fault)
                         .isFalse();
                 assertThat(server.status("/livez")).isEqualTo(200);
@@ -98,10 +98,10 @@ class StoreFaultIT {
             await().atMost(Duration.ofSeconds(20)).until(() -> server.status("/readyz") == 200);
         }
         try (SmallServer again =
-                SmallServer.start(folder.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
+                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             writers.awaitProgress();
             writers.finishAndVerify();
-            assertThat(again.hasGivenUp()).isFalse();
+            assertThat(again.hasFailed()).isFalse();
         }
     }
 

@@ -30,15 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamsGroupIT {
     private static final int PARTITIONS = 4;
     private static final int KEYS = 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void instancesJoinAndLeaveAndEachRecordCountsOnce() throws Exception {
         try (SmallServer server = SmallServer.start(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         0,
                         WalDevices.ofThisMachine(),
                         Map.of(
@@ -59,7 +59,7 @@ class StreamsGroupIT {
                 count(producer, output, counts, 1);
                 try (KafkaStreams second = instance(server, "second")) {
                     second.start();
-                    await("both have tasks").atMost(PATIENCE).until(() -> tasks(first) == 2 && tasks(second) == 2);
+                    await("both have tasks").atMost(TIMEOUT).until(() -> tasks(first) == 2 && tasks(second) == 2);
                     count(producer, output, counts, 2);
                     assertThat(admin.describeStreamsGroups(List.of(CountingStream.GROUP))
                                     .all()
@@ -68,7 +68,7 @@ class StreamsGroupIT {
                                     .members())
                             .hasSize(2);
                 }
-                await("the first has all tasks again").atMost(PATIENCE).until(() -> tasks(first) == PARTITIONS);
+                await("the first has all tasks again").atMost(TIMEOUT).until(() -> tasks(first) == PARTITIONS);
                 count(producer, output, counts, 3);
             }
             assertThat(admin
@@ -90,7 +90,7 @@ class StreamsGroupIT {
 
     private KafkaStreams instance(SmallServer server, String name) {
         return CountingStream.create(
-                server.bootstrap(), folder.resolve(name).toString(), Map.of("group.protocol", "streams"));
+                server.bootstrap(), directory.resolve(name).toString(), Map.of("group.protocol", "streams"));
     }
 
     private static int tasks(KafkaStreams instance) {
@@ -110,7 +110,7 @@ class StreamsGroupIT {
                     CountingStream.INPUT, ("key-" + i).getBytes(StandardCharsets.UTF_8), new byte[1]));
         }
         producer.flush();
-        await("every key has " + wanted).atMost(PATIENCE).until(() -> {
+        await("every key has " + wanted).atMost(TIMEOUT).until(() -> {
             for (ConsumerRecord<String, Long> record : output.poll(Duration.ofMillis(200))) {
                 Long before = counts.put(record.key(), record.value());
                 assertThat(record.value()).isEqualTo(before == null ? 1 : before + 1);

@@ -33,14 +33,14 @@ class StreamsST {
     private static final int RECORDS_PER_ROUND = 500;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Process application;
 
     @Test
     void outputEqualsInputHoweverOftenTheApplicationIsKilled() throws Exception {
         try (SmallServer server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "2"))) {
@@ -107,10 +107,10 @@ class StreamsST {
                         System.getProperty("java.class.path"),
                         CountingStream.class.getName(),
                         bootstrap,
-                        folder.resolve("state").toString())
+                        directory.resolve("state").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve("application.log").toFile()))
+                        directory.resolve("application.log").toFile()))
                 .start();
     }
 }

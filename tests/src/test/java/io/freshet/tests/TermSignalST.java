@@ -26,7 +26,7 @@ class TermSignalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Process> started = new ArrayList<>();
@@ -65,7 +65,7 @@ class TermSignalST {
 
     private Path format(int id, String role, String listener, int quorumPort) throws Exception {
         Path file = Files.write(
-                folder.resolve(role + ".properties"),
+                directory.resolve(role + ".properties"),
                 List.of(
                         "node.id=" + id,
                         "process.roles=" + role,
@@ -73,8 +73,8 @@ class TermSignalST {
                         "controller.listener.names=CONTROLLER",
                         "controller.quorum.voters=1@127.0.0.1:" + quorumPort,
                         "http.listener=127.0.0.1:" + (quorumPort + id),
-                        "log.dirs=" + folder.resolve(role),
-                        "storage.uri=" + folder.resolve("objects").toUri(),
+                        "log.dirs=" + directory.resolve(role),
+                        "storage.uri=" + directory.resolve("objects").toUri(),
                         "wal.lanes=s3",
                         "wal.lane=s3"));
         Command format = Command.run(

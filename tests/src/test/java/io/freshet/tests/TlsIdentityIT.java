@@ -51,8 +51,8 @@ class TlsIdentityIT {
     private Path alice;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        Certificates certificates = new Certificates(folder);
+    void start(@TempDir Path directory) throws Exception {
+        Certificates certificates = new Certificates(directory);
         alice = certificates.issue("alice.p12", "CN=alice,OU=People", "dns:localhost", -1, 30);
         Map<String, String> values = Map.of(
                 "listener.name.secure.ssl.keystore.location", alice.toString(),

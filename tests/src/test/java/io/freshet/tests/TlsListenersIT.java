@@ -46,7 +46,7 @@ class TlsListenersIT {
     private static final String HERE = "dns:localhost,ip:127.0.0.1";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Certificates certificates;
     private static Path renewable;
@@ -54,9 +54,9 @@ class TlsListenersIT {
 
     @BeforeAll
     static void start() throws Exception {
-        certificates = new Certificates(folder.resolve("keys"));
+        certificates = new Certificates(directory.resolve("keys"));
         Path pkcs = certificates.issue("server.p12", "CN=server", HERE, -1, 365);
-        renewable = Files.copy(pkcs, folder.resolve("renewable.p12"));
+        renewable = Files.copy(pkcs, directory.resolve("renewable.p12"));
         Path jks = certificates.asJks(pkcs);
         Path pem = certificates.asPem(pkcs);
         Map<String, String> values = new HashMap<>();
@@ -86,7 +86,7 @@ class TlsListenersIT {
                 "listener.name.elsewhere.",
                 "PKCS12",
                 certificates.issue("elsewhere.p12", "CN=elsewhere", "dns:elsewhere.example", -1, 365));
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
     }
 
     private static void store(Map<String, String> values, String prefix, String type, Path store) {
@@ -161,7 +161,7 @@ class TlsListenersIT {
 
     private static boolean isNative(String key, String value) {
         Map<String, String> values = new HashMap<>(Map.of(key, value));
-        store(values, "", "PKCS12", folder.resolve("keys/server.p12"));
+        store(values, "", "PKCS12", directory.resolve("keys/server.p12"));
         AbstractConfig config = new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, values, false);
         List<Endpoint> listeners = List.of(new Endpoint("SSL", SecurityProtocol.SSL, "127.0.0.1", 0));
         try (NodeSecurity node = NodeSecurity.forClients(config, Clock.system(), new SimpleMeterRegistry());
@@ -173,7 +173,7 @@ class TlsListenersIT {
     @Test
     void aClientMustShowACertificateWhereOneIsRequired() throws Exception {
         Map<String, Object> settings = client("MUTUAL");
-        assertRefused(settings);
+        assertRejected(settings);
         settings.put("ssl.keystore.type", "PKCS12");
         settings.put(
                 "ssl.keystore.location",
@@ -183,12 +183,12 @@ class TlsListenersIT {
     }
 
     @Test
-    void clientsAreToldWhatIsWrongWithTheCertificate() {
-        assertRefused(client("EXPIRED"));
-        assertRefused(client("ELSEWHERE"));
+    void clientsLearnWhatIsWrongWithTheCertificate() {
+        assertRejected(client("EXPIRED"));
+        assertRejected(client("ELSEWHERE"));
     }
 
-    private static void assertRefused(Map<String, Object> settings) {
+    private static void assertRejected(Map<String, Object> settings) {
         long begin = System.nanoTime();
         assertThatThrownBy(() -> clusterId(settings))
                 .isInstanceOf(ExecutionException.class)
@@ -206,7 +206,7 @@ class TlsListenersIT {
     void aNewCertificateIsUsedWithoutARestart() throws Exception {
         Map<String, Object> settings = client("RENEWED");
         assertThat(clusterId(settings)).isNotEmpty();
-        Certificates others = new Certificates(folder.resolve("others"));
+        Certificates others = new Certificates(directory.resolve("others"));
         Path next = others.issue("server.p12", "CN=server", HERE, -1, 365);
         Files.move(next, renewable, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         settings.put("ssl.truststore.location", others.trusted().toString());
@@ -223,9 +223,9 @@ class TlsListenersIT {
         values.put("listener.security.protocol.map", "SSL:SSL,CONTROLLER:PLAINTEXT");
         values.put("security.inter.broker.protocol", "SSL");
         assertStartFails(values, "no certificate. Set ssl.keystore.location");
-        store(values, "", "PKCS12", folder.resolve("nowhere.p12"));
+        store(values, "", "PKCS12", directory.resolve("nowhere.p12"));
         assertStartFails(values, "nowhere.p12");
-        store(values, "", "PKCS12", folder.resolve("keys/ca.p12"));
+        store(values, "", "PKCS12", directory.resolve("keys/ca.p12"));
         values.put("ssl.keystore.password", "not-the-secret");
         assertStartFails(values, "password was incorrect");
         store(values, "", "JKS", certificates.trusted());
@@ -233,7 +233,7 @@ class TlsListenersIT {
     }
 
     private static void assertStartFails(Map<String, String> values, String message) {
-        assertThatThrownBy(() -> SmallServer.start(folder.resolve("refused"), 0, WalDevices.ofThisMachine(), values)
+        assertThatThrownBy(() -> SmallServer.start(directory.resolve("refused"), 0, WalDevices.ofThisMachine(), values)
                         .close())
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining(message)

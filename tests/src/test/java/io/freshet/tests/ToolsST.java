@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow.Tools
 class ToolsST {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static FreshetProcess server;
     private static String jvmOptions;
@@ -30,9 +30,9 @@ class ToolsST {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         server = FreshetProcess.start(
-                folder.resolve("data"), "--wal=both", "--override=storage.upload.interval.ms=1000");
+                directory.resolve("data"), "--wal=both", "--override=storage.upload.interval.ms=1000");
         // Loading classes takes most of a tool's time, so the first one archives them for the others.
-        Path classes = folder.resolve("classes.jsa");
+        Path classes = directory.resolve("classes.jsa");
         jvmOptions = "-XX:ArchiveClassesAtExit=" + classes + " -Xlog:disable";
         topics(0, "--list");
         jvmOptions = "-XX:SharedArchiveFile=" + classes + " -Xlog:disable";
@@ -46,7 +46,7 @@ class ToolsST {
     }
 
     @Test
-    void topicsAreMadeListedDescribedAndDeleted() throws Exception {
+    void topicsCanBeCreatedDescribedListedAndDeleted() throws Exception {
         tool(
                 "kafka-topics.sh",
                 "",
@@ -176,7 +176,7 @@ class ToolsST {
     }
 
     @Test
-    void theRestOfTheToolsAnswer() throws Exception {
+    void theOtherToolsSucceed() throws Exception {
         tool("kafka-topics.sh", "", "--create", "--topic", "rest", "--partitions", "2");
         assertThat(tool(
                         "kafka-producer-perf-test.sh",
@@ -199,7 +199,7 @@ class ToolsST {
                 .contains("rest-0");
         assertThat(tool("kafka-cluster.sh", "", "cluster-id")).contains("Cluster ID");
         Path offsets = Files.writeString(
-                folder.resolve("offsets.json"),
+                directory.resolve("offsets.json"),
                 "{\"partitions\":[{\"topic\":\"rest\",\"partition\":0,\"offset\":1}],\"version\":1}");
         assertThat(tool("kafka-delete-records.sh", "", "--offset-json-file", offsets.toString()))
                 .contains("low_watermark: 1");
@@ -225,8 +225,8 @@ class ToolsST {
         command.add("--bootstrap-server");
         command.add(server.bootstrap());
         command.addAll(rest);
-        Path output = Files.createTempFile(folder, "tool", ".out");
-        Path source = Files.writeString(Files.createTempFile(folder, "tool", ".in"), input);
+        Path output = Files.createTempFile(directory, "tool", ".out");
+        Path source = Files.writeString(Files.createTempFile(directory, "tool", ".in"), input);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("KAFKA_OPTS", jvmOptions);
         Process process = builder.redirectInput(source.toFile())

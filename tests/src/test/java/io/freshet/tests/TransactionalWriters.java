@@ -28,8 +28,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 
 /**
- * Transactional producers that never stop trying. Each transaction writes its number to all partitions and commits it as an offset;
- * one in four is aborted. At the end a transaction must be there everywhere or nowhere, as its producer was told. Used by one thread.
+ * Transactional producers that retry indefinitely. Each transaction writes its number to all partitions and commits it as an offset, and
+ * one in four is aborted. At the end, each transaction must be visible everywhere or nowhere, matching the result that its producer
+ * received. Not thread-safe.
  */
 final class TransactionalWriters implements AutoCloseable {
     private enum Outcome {

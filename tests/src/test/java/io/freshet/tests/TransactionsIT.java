@@ -53,7 +53,7 @@ class TransactionsIT {
     private static final int PARTITIONS = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer server;
     private Clients clients;
@@ -70,7 +70,7 @@ class TransactionsIT {
                 "transaction.state.log.num.partitions", "2",
                 "transaction.abort.timed.out.transaction.cleanup.interval.ms", "200"));
         settings.putAll(overrides);
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
         clients = new Clients(server.bootstrap());
     }
 
@@ -222,7 +222,7 @@ class TransactionsIT {
     }
 
     @Test
-    void recordsOfATransactionThatNobodyKnowsAreRefusedOrCanBeAborted() throws Exception {
+    void recordsOfATransactionThatNobodyKnowsAreRejectedOrCanBeAborted() throws Exception {
         TopicPartition partition = new TopicPartition("t", 0);
         producer("somebody").close();
         try (DirectConnection connection = new DirectConnection(server.bootstrap(), Duration.ofSeconds(30));
@@ -271,8 +271,13 @@ class TransactionsIT {
                         .setName("t")
                         .setPartitionData(
                                 List.of(new PartitionProduceData().setIndex(0).setRecords(records))));
-        ProduceResponseData answer = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, (short) 11, request);
-        return Errors.forCode(
-                answer.responses().iterator().next().partitionResponses().get(0).errorCode());
+        ProduceResponseData response =
+                (ProduceResponseData) connection.sendRequest(ApiKeys.PRODUCE, (short) 11, request);
+        return Errors.forCode(response.responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .errorCode());
     }
 }

@@ -24,7 +24,14 @@ class UnreadKeysTest {
     void everyAcceptedKeyIsReadOrDeclaredAsIgnored() throws IOException {
         List<String> server = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages(Stream.concat(Stream.of("broker", "server", "metadata", "rpc", "protocol"), ModuleGraph.features().stream()).map(ModuleGraph::packageOf).toList()).stream().filter(type -> !ModuleGraph.isCommand(type) && !ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)))
+                        .importPackages(Stream.concat(
+                                        Stream.of("broker", "server", "metadata", "rpc", "protocol"),
+                                        ModuleGraph.features().stream())
+                                .map(ModuleGraph::packageOf)
+                                .toList())
+                        .stream()
+                        .filter(type -> !ModuleGraph.isCommand(type)
+                                && !ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)))
                         .map(JavaClass::getName)
                         .toList();
         Set<String> constants = ReachableConstants.from(server);

@@ -25,11 +25,11 @@ class VotersST {
     private static final Duration SESSION = Duration.ofSeconds(3);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void votersAreKilledOneByOneAndComeBack() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 4, Map.of("broker.lease.extension.max.ms", "0"))) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 4, Map.of("broker.lease.extension.max.ms", "0"))) {
             List<TopicPartition> partitions = cluster.createTopic("voted", PARTITIONS);
             List<Integer> all =
                     partitions.stream().map(TopicPartition::partition).toList();
@@ -107,7 +107,7 @@ class VotersST {
                 acknowledged - atKill,
                 lastMs,
                 probe.acknowledged() - acknowledged,
-                probe.refusals());
+                probe.rejections());
         assertThat(probe.acknowledged()).isEqualTo(acknowledged);
     }
 }

@@ -52,14 +52,14 @@ class WalLanesST {
     private final Random random = new Random(seed);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private S3Server s3;
 
     @BeforeEach
     void startStore() throws Exception {
         System.out.println(rounds + " rounds, seed " + seed);
-        s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
     }
 
     @AfterEach
@@ -69,7 +69,7 @@ class WalLanesST {
 
     private FreshetProcess start(String lanes) throws Exception {
         return FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 s3.credentials(),
                 "--wal",
                 lanes,
@@ -79,8 +79,8 @@ class WalLanesST {
                 "--override=storage.upload.interval.ms=2000");
     }
 
-    private void pause(int mostMs) {
-        LockSupport.parkNanos(Duration.ofMillis(random.nextInt(mostMs)).toNanos());
+    private void pause(int maxMs) {
+        LockSupport.parkNanos(Duration.ofMillis(random.nextInt(maxMs)).toNanos());
     }
 
     @Test
@@ -95,13 +95,13 @@ class WalLanesST {
                 commitOffset(clients, 100 + round);
                 String name = "made-in-round-" + round;
                 clients.createTopic(name, 2, Map.of("segment.ms", Integer.toString(7000 + round)));
-                assertThat(folder.resolve("data/wal")).doesNotExist();
+                assertThat(directory.resolve("data/wal")).doesNotExist();
                 pause(2000);
                 server.kill9();
                 boolean isDeleted = round % 2 == 0;
                 if (isDeleted) {
-                    Directories.delete(folder.resolve("data"));
-                    Files.createDirectories(folder.resolve("data"));
+                    Directories.delete(directory.resolve("data"));
+                    Files.createDirectories(directory.resolve("data"));
                 }
                 server.start();
                 System.out.println("round " + round + ": ready again after " + server.readyMs() + " ms"
@@ -187,7 +187,7 @@ class WalLanesST {
 
     /** Puts fences where the running server's next slots will be, as a stranger that takes its WAL over would. */
     private void fenceLane() throws Exception {
-        Path wals = folder.resolve("s3").resolve(BUCKET).resolve("wal/1");
+        Path wals = directory.resolve("s3").resolve(BUCKET).resolve("wal/1");
         Path newest;
         try (Stream<Path> epochs = Files.list(wals)) {
             newest = epochs.max(Comparator.naturalOrder()).orElseThrow();
@@ -204,15 +204,15 @@ class WalLanesST {
         SlotObjects format = new SlotObjects(1 << 20);
         for (long slot = last + 20; slot < last + 60; slot++) {
             SlotKey key = new SlotKey(1, brokerEpoch, slot);
-            Path made = folder.resolve("fence");
-            Files.deleteIfExists(made);
-            try (FileChannel file = FileChannel.open(made, CREATE_NEW, WRITE)) {
+            Path created = directory.resolve("fence");
+            Files.deleteIfExists(created);
+            try (FileChannel file = FileChannel.open(created, CREATE_NEW, WRITE)) {
                 for (ByteBuffer part :
                         format.fence(new SlotName(key, 2, (1L << 40) + slot)).body()) {
                     file.write(part.duplicate());
                 }
             }
-            Files.move(made, newest.resolve(String.format("%016x", slot)));
+            Files.move(created, newest.resolve(String.format("%016x", slot)));
         }
     }
 

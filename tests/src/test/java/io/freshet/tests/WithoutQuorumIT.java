@@ -40,7 +40,7 @@ class WithoutQuorumIT {
             List.of(new TopicPartition("on-1", 0), new TopicPartition("on-4", 0));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<String> committed = new ArrayList<>();
@@ -54,7 +54,7 @@ class WithoutQuorumIT {
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "3",
                 "group.initial.rebalance.delay.ms", "0");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(folder, 4, settings);
+        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 4, settings);
                 KafkaProducer<String, String> plain = producer(cluster, Map.of());
                 KafkaProducer<String, String> transactional = producer(cluster, Map.of("transactional.id", "tx"));
                 KafkaConsumer<String, String> consumer = consumer(cluster, "group")) {

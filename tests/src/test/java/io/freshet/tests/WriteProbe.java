@@ -24,10 +24,10 @@ final class WriteProbe implements AutoCloseable {
 
     private final List<TopicPartition> partitions;
     private final KafkaProducer<byte[], byte[]> producer;
-    private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
     private final FirstAcknowledgements seen;
     private final AtomicLong acknowledged = new AtomicLong();
-    private final Set<String> refusals = new ConcurrentSkipListSet<>();
+    private final Set<String> rejections = new ConcurrentSkipListSet<>();
     private final Set<String> finalErrors = new ConcurrentSkipListSet<>();
     private final Thread thread;
     private volatile long markNanos = System.nanoTime();
@@ -84,8 +84,8 @@ final class WriteProbe implements AutoCloseable {
     }
 
     /** Names of the errors that a client may repeat after. */
-    Set<String> refusals() {
-        return refusals;
+    Set<String> rejections() {
+        return rejections;
     }
 
     /** Names of the others. */
@@ -96,7 +96,7 @@ final class WriteProbe implements AutoCloseable {
     private void run() {
         while (!isClosed) {
             for (TopicPartition partition : partitions) {
-                if (underWay.add(partition.partition())) {
+                if (inProgress.add(partition.partition())) {
                     send(partition);
                 }
             }
@@ -110,24 +110,24 @@ final class WriteProbe implements AutoCloseable {
         try {
             producer.send(
                     new ProducerRecord<>(partition.topic(), partition.partition(), null, value),
-                    (metadata, error) -> answered(partition, sentNanos, error));
+                    (metadata, error) -> onResponse(partition, sentNanos, error));
         } catch (KafkaException e) {
-            answered(partition, sentNanos, e);
+            onResponse(partition, sentNanos, e);
         }
     }
 
-    private void answered(TopicPartition partition, long sentNanos, Exception error) {
+    private void onResponse(TopicPartition partition, long sentNanos, Exception error) {
         if (error == null) {
             acknowledged.incrementAndGet();
             if (sentNanos - markNanos >= 0) {
                 seen.acknowledged(partition.partition());
             }
         } else if (error instanceof RetriableException) {
-            refusals.add(error.getClass().getSimpleName());
+            rejections.add(error.getClass().getSimpleName());
         } else if (!isClosed) {
             finalErrors.add(error.toString());
         }
-        underWay.remove(partition.partition());
+        inProgress.remove(partition.partition());
     }
 
     @Override

@@ -5,9 +5,9 @@ import io.freshet.common.FreshetException;
 import java.nio.ByteBuffer;
 
 /**
- * One append on its way into a WAL. The caller's own object is the queue node, so an append allocates nothing more.
- * The payload and the values must not change until {@link #onDurable} or {@link #onFailed} was called, which happens
- * exactly once. Both run on the lane's thread, in LSN order, and must neither block nor throw.
+ * An in-flight append to a WAL. The caller's own object is the queue node, so an append allocates nothing more. The payload and the values
+ * must not change until {@link #onDurable} or {@link #onFailed} was called, which happens exactly once. Both run on the lane's thread, in
+ * LSN order, and must neither block nor throw.
  */
 public interface WalEntry {
     long streamId();

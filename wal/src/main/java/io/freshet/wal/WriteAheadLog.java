@@ -16,7 +16,7 @@ public interface WriteAheadLog extends AutoCloseable {
      */
     void append(WalEntry entry);
 
-    /** Somebody waits for what was handed over before this call: it need not wait for company. Never blocks. */
+    /** Signals that a caller is waiting for the entries submitted so far, so they need not be delayed for batching. Never blocks. */
     default void hurry() {}
 
     /**
@@ -52,7 +52,7 @@ public interface WriteAheadLog extends AutoCloseable {
     /** Room for records, in bytes. */
     long capacityBytes();
 
-    /** Bytes of {@link #capacityBytes} that no trim has freed yet. A lane whose LSNs do not count bytes says so itself. */
+    /** Bytes of {@link #capacityBytes} that no trim has freed yet. A lane whose LSNs do not count bytes overrides this method. */
     default long usedBytes() {
         return Math.max(0, endLsn() - startLsn());
     }

@@ -2,10 +2,10 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Audit;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.protocol.KafkaRequest;
@@ -40,23 +40,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changing configurations. Malformed resources are refused here, one by one; log levels are changed here, on this broker
- * only and until it stops; everything else goes to the controller.
+ * Handles configuration changes. Malformed resources are rejected here, individually. Log levels are changed on this broker only, until it
+ * stops. All other changes are sent to the controller.
  */
 final class AlterConfigsApis {
     private final int nodeId;
     private final TopicControllers controllers;
-    private final ConfigRights rights;
+    private final ConfigAuthorization permissions;
     private final TopicKeyAuthorization featureKeys;
     private final TlsReloads reloads;
     private final RuntimeLoggerManager loggers;
 
-    AlterConfigsApis(BrokerConfigs configs, TopicControllers controllers, Rights rights, TopicKeyAuthorization featureKeys) {
+    AlterConfigsApis(
+            BrokerConfigs configs,
+            TopicControllers controllers,
+            Permissions permissions,
+            TopicKeyAuthorization featureKeys) {
         this.nodeId = configs.nodeId();
         this.featureKeys = featureKeys;
         this.reloads = configs.tlsReloads();
         this.controllers = controllers;
-        this.rights = new ConfigRights(rights);
+        this.permissions = new ConfigAuthorization(permissions);
         this.loggers = new RuntimeLoggerManager(nodeId, LoggerFactory.getLogger(AlterConfigsApis.class));
     }
 
@@ -69,34 +73,34 @@ final class AlterConfigsApis {
         IncrementalAlterConfigsRequestData body = ((IncrementalAlterConfigsRequest) request.body()).data();
         List<ConfigResource> order = new ArrayList<>();
         Set<ConfigResource> seen = new HashSet<>();
-        Map<ConfigResource, ApiError> answered = new HashMap<>();
+        Map<ConfigResource, ApiError> responded = new HashMap<>();
         Map<ConfigResource, Map<String, ConfigChange>> accepted = new LinkedHashMap<>();
         for (AlterConfigsResource resource : body.resources()) {
             ConfigResource id = resource(resource.resourceType(), resource.resourceName());
             if (!seen.add(id)) {
-                answered.put(id, new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once."));
+                responded.put(id, new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once."));
             }
             order.add(id);
-            tryOne(id, answered, () -> {
+            tryOne(id, responded, () -> {
                 Map<String, ConfigChange> changes = changes(resource);
                 if (id.type() == ConfigResource.Type.BROKER_LOGGER) {
-                    rights.require(request, AclOperation.ALTER_CONFIGS, id);
+                    permissions.require(request, AclOperation.ALTER_CONFIGS, id);
                     loggers.applyChangesForResource(true, body.validateOnly(), resource);
-                    answered.put(id, ApiError.NONE);
-                    tell(request, body.validateOnly(), answered, Map.of(id, changes));
+                    responded.put(id, ApiError.NONE);
+                    report(request, body.validateOnly(), responded, Map.of(id, changes));
                 } else {
                     checkResource(id);
-                    rights.require(request, AclOperation.ALTER_CONFIGS, id);
+                    permissions.require(request, AclOperation.ALTER_CONFIGS, id);
                     featureKeys.requireChanges(request, id, changes);
                     accepted.put(id, changes);
                 }
             });
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
-                ask(
+                send(
                         accepted,
-                        answered,
+                        responded,
                         all -> reloads.alter(
                                 all,
                                 AlterConfigsApis::valueSet,
@@ -104,10 +108,10 @@ final class AlterConfigsApis {
                                 changes ->
                                         controllers.of(request).incrementalAlterConfigs(changes, body.validateOnly()))),
                 results -> {
-                    tell(request, body.validateOnly(), results, accepted);
-                    IncrementalAlterConfigsResponseData answer = new IncrementalAlterConfigsResponseData();
-                    order.forEach(id -> answer.responses().add(incrementalAnswer(id, errorOf(results, id))));
-                    return new IncrementalAlterConfigsResponse(answer);
+                    report(request, body.validateOnly(), results, accepted);
+                    IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
+                    order.forEach(id -> response.responses().add(incrementalResponse(id, errorOf(results, id))));
+                    return new IncrementalAlterConfigsResponse(response);
                 });
     }
 
@@ -116,14 +120,14 @@ final class AlterConfigsApis {
     }
 
     /** Names of keys only: values may be secrets. */
-    private static void tell(
+    private static void report(
             KafkaRequest request,
             boolean validateOnly,
             Map<ConfigResource, ApiError> results,
             Map<ConfigResource, ? extends Map<String, ?>> changes) {
         changes.forEach((id, keys) -> {
             if (!validateOnly && errorOf(results, id).isSuccess()) {
-                Audit.changed(
+                AuditLog.changed(
                         request,
                         "changed the configuration of " + id.type() + " '" + id.name() + "': " + keys.keySet());
             }
@@ -145,7 +149,7 @@ final class AlterConfigsApis {
                 throw new InvalidRequestException("Error due to duplicate config keys");
             }
         }
-        refuseNulls(nulls);
+        rejectNulls(nulls);
         return changes;
     }
 
@@ -153,37 +157,37 @@ final class AlterConfigsApis {
         AlterConfigsRequestData body = ((AlterConfigsRequest) request.body()).data();
         List<ConfigResource> order = new ArrayList<>();
         Set<ConfigResource> seen = new HashSet<>();
-        Map<ConfigResource, ApiError> answered = new HashMap<>();
+        Map<ConfigResource, ApiError> responded = new HashMap<>();
         Map<ConfigResource, Map<String, String>> accepted = new LinkedHashMap<>();
         for (AlterConfigsRequestData.AlterConfigsResource resource : body.resources()) {
             ConfigResource id = resource(resource.resourceType(), resource.resourceName());
             if (!seen.add(id)) {
-                answered.put(id, new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once."));
+                responded.put(id, new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once."));
             }
             order.add(id);
-            tryOne(id, answered, () -> {
+            tryOne(id, responded, () -> {
                 checkResource(id);
                 Map<String, String> values = values(resource);
-                rights.require(request, AclOperation.ALTER_CONFIGS, id);
+                permissions.require(request, AclOperation.ALTER_CONFIGS, id);
                 featureKeys.requireValues(request, id, values);
                 accepted.put(id, values);
             });
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
-                ask(
+                send(
                         accepted,
-                        answered,
+                        responded,
                         all -> reloads.alter(
                                 all,
                                 value -> value,
                                 body.validateOnly(),
                                 configs -> controllers.of(request).legacyAlterConfigs(configs, body.validateOnly()))),
                 results -> {
-                    tell(request, body.validateOnly(), results, accepted);
-                    AlterConfigsResponseData answer = new AlterConfigsResponseData();
-                    order.forEach(id -> answer.responses().add(legacyAnswer(id, errorOf(results, id))));
-                    return new AlterConfigsResponse(answer);
+                    report(request, body.validateOnly(), results, accepted);
+                    AlterConfigsResponseData response = new AlterConfigsResponseData();
+                    order.forEach(id -> response.responses().add(legacyResponse(id, errorOf(results, id))));
+                    return new AlterConfigsResponse(response);
                 });
     }
 
@@ -201,11 +205,11 @@ final class AlterConfigsApis {
                 values.put(config.name(), config.value());
             }
         }
-        refuseNulls(nulls);
+        rejectNulls(nulls);
         return values;
     }
 
-    private static void refuseNulls(List<String> names) {
+    private static void rejectNulls(List<String> names) {
         if (!names.isEmpty()) {
             throw new InvalidRequestException("Null value not supported for : " + String.join(", ", names));
         }
@@ -229,30 +233,30 @@ final class AlterConfigsApis {
         }
     }
 
-    private static void tryOne(ConfigResource id, Map<ConfigResource, ApiError> answered, Runnable check) {
-        if (answered.containsKey(id)) {
+    private static void tryOne(ConfigResource id, Map<ConfigResource, ApiError> responded, Runnable check) {
+        if (responded.containsKey(id)) {
             return;
         }
         try {
             check.run();
         } catch (RuntimeException e) {
-            answered.put(id, KafkaErrors.apiErrorOf(e));
+            responded.put(id, KafkaErrors.apiErrorOf(e));
         }
     }
 
-    /** Sends what was accepted to the controller and adds what was answered here. */
-    private static <T> CompletableFuture<Map<ConfigResource, ApiError>> ask(
+    /** Sends the accepted changes to the controller and merges its results with the local ones. */
+    private static <T> CompletableFuture<Map<ConfigResource, ApiError>> send(
             Map<ConfigResource, T> accepted,
-            Map<ConfigResource, ApiError> answered,
+            Map<ConfigResource, ApiError> responded,
             java.util.function.Function<Map<ConfigResource, T>, CompletableFuture<Map<ConfigResource, ApiError>>>
                     call) {
-        accepted.keySet().removeAll(answered.keySet());
+        accepted.keySet().removeAll(responded.keySet());
         if (accepted.isEmpty()) {
-            return CompletableFuture.completedFuture(answered);
+            return CompletableFuture.completedFuture(responded);
         }
         return call.apply(accepted).thenApply(results -> {
             Map<ConfigResource, ApiError> all = new HashMap<>(results);
-            all.putAll(answered);
+            all.putAll(responded);
             return all;
         });
     }
@@ -261,7 +265,7 @@ final class AlterConfigsApis {
         return results.getOrDefault(id, new ApiError(Errors.UNKNOWN_SERVER_ERROR));
     }
 
-    private static AlterConfigsResourceResponse incrementalAnswer(ConfigResource id, ApiError error) {
+    private static AlterConfigsResourceResponse incrementalResponse(ConfigResource id, ApiError error) {
         return new AlterConfigsResourceResponse()
                 .setResourceType(id.type().id())
                 .setResourceName(id.name())
@@ -269,7 +273,7 @@ final class AlterConfigsApis {
                 .setErrorMessage(error.message());
     }
 
-    private static AlterConfigsResponseData.AlterConfigsResourceResponse legacyAnswer(
+    private static AlterConfigsResponseData.AlterConfigsResourceResponse legacyResponse(
             ConfigResource id, ApiError error) {
         return new AlterConfigsResponseData.AlterConfigsResourceResponse()
                 .setResourceType(id.type().id())

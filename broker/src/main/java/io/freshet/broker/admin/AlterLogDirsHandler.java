@@ -17,8 +17,8 @@ import org.apache.kafka.common.requests.AlterReplicaLogDirsRequest;
 import org.apache.kafka.common.requests.AlterReplicaLogDirsResponse;
 
 /**
- * Answers wishes to move partitions to another log directory as a Kafka broker with a single one does: what is to go where it lies
- * already is done, and there is no other place.
+ * Handles requests to move partitions between log directories like a Kafka broker with a single directory: a move to the current directory
+ * succeeds, and no other directory exists.
  */
 final class AlterLogDirsHandler implements RequestHandler {
     private final String storeName;
@@ -40,10 +40,10 @@ final class AlterLogDirsHandler implements RequestHandler {
                         .add(new AlterReplicaLogDirPartitionResult()
                                 .setPartitionIndex(partition.partition())
                                 .setErrorCode(move(partition, directory).code())));
-        AlterReplicaLogDirsResponseData answer = new AlterReplicaLogDirsResponseData();
-        results.forEach((topic, ofTopic) -> answer.results()
+        AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
+        results.forEach((topic, ofTopic) -> response.results()
                 .add(new AlterReplicaLogDirTopicResult().setTopicName(topic).setPartitions(ofTopic)));
-        request.respond(new AlterReplicaLogDirsResponse(answer));
+        request.respond(new AlterReplicaLogDirsResponse(response));
     }
 
     private Errors move(TopicPartition partition, String directory) {

@@ -20,8 +20,8 @@ import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This broker's configuration in its layers: what the file said, the cluster's dynamic defaults, this broker's dynamic
- * values. A later layer wins. Safe for use by many threads; dynamic values are read from the image on each call.
+ * This broker's configuration, in increasing order of precedence: the file, the cluster's dynamic defaults and this broker's dynamic
+ * values. Thread-safe; dynamic values are read from the image on each call.
  */
 public final class BrokerConfigs {
     private final int nodeId;
@@ -143,7 +143,7 @@ public final class BrokerConfigs {
                 : null;
     }
 
-    /** How many partitions {@code topic} asks for; this node's default if it does not say. */
+    /** The partition count that {@code topic} specifies, or this node's default if it specifies none. */
     int partitionCount(CreatableTopic topic) {
         if (!topic.assignments().isEmpty()) {
             return topic.assignments().size();

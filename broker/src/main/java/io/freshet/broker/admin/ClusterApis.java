@@ -2,7 +2,7 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,18 +32,18 @@ import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 
-/** Describes the cluster's brokers, and topics page by page, from the metadata image. */
+/** Describes the cluster's brokers and, with pagination, its topics from the metadata image. */
 final class ClusterApis {
     private final String clusterId;
     private final KRaftMetadataCache cache;
     private final BrokerConfigs configs;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    ClusterApis(String clusterId, KRaftMetadataCache cache, BrokerConfigs configs, Rights rights) {
+    ClusterApis(String clusterId, KRaftMetadataCache cache, BrokerConfigs configs, Permissions permissions) {
         this.clusterId = clusterId;
         this.cache = cache;
         this.configs = configs;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     void register(ApiRouter router) {
@@ -53,21 +53,21 @@ final class ClusterApis {
 
     private void describeCluster(KafkaRequest request) {
         DescribeClusterRequestData body = ((DescribeClusterRequest) request.body()).data();
-        EndpointType asked = EndpointType.fromId(body.endpointType());
-        if (asked == EndpointType.UNKNOWN) {
+        EndpointType requested = EndpointType.fromId(body.endpointType());
+        if (requested == EndpointType.UNKNOWN) {
             throw new UnsupportedEndpointTypeException("Unsupported endpoint type " + body.endpointType());
         }
-        if (asked != EndpointType.BROKER) {
+        if (requested != EndpointType.BROKER) {
             throw new MismatchedEndpointTypeException(
-                    "The request was sent to a broker, but an endpoint of type " + asked + " was requested");
+                    "The request was sent to a broker, but an endpoint of type " + requested + " was requested");
         }
-        DescribeClusterResponseData answer = new DescribeClusterResponseData()
+        DescribeClusterResponseData response = new DescribeClusterResponseData()
                 .setEndpointType(EndpointType.BROKER.id())
                 .setClusterId(clusterId)
                 .setControllerId(cache.getRandomAliveBrokerId().orElse(-1));
         cache.getBrokerNodes(new ListenerName(request.listenerName())).stream()
                 .filter(node -> !node.isFenced() || body.includeFencedBrokers())
-                .forEach(node -> answer.brokers()
+                .forEach(node -> response.brokers()
                         .add(new DescribeClusterBroker()
                                 .setBrokerId(node.id())
                                 .setHost(node.host())
@@ -75,9 +75,9 @@ final class ClusterApis {
                                 .setRack(node.rack())
                                 .setIsFenced(node.isFenced())));
         if (body.includeClusterAuthorizedOperations()) {
-            answer.setClusterAuthorizedOperations(rights.clusterOperations(request));
+            response.setClusterAuthorizedOperations(permissions.clusterOperations(request));
         }
-        request.respond(new DescribeClusterResponse(answer));
+        request.respond(new DescribeClusterResponse(response));
     }
 
     private void describeTopicPartitions(KafkaRequest request) {
@@ -98,29 +98,29 @@ final class ClusterApis {
         }
         SortedSet<String> topics = new TreeSet<>(isAllTopics ? cache.getAllTopics() : named).tailSet(firstTopic, true);
         List<DescribeTopicPartitionsResponseTopic> hidden = hide(request, topics, isAllTopics);
-        DescribeTopicPartitionsResponseData answer = cache.describeTopicResponse(
+        DescribeTopicPartitionsResponseData response = cache.describeTopicResponse(
                 topics.iterator(),
                 new ListenerName(request.listenerName()),
                 topic -> topic.equals(firstTopic) ? firstPartition : 0,
                 Math.max(Math.min(configs.maxPartitionsPerDescription(), body.responsePartitionLimit()), 1),
                 isAllTopics);
-        answer.topics()
+        response.topics()
                 .forEach(topic -> topic.setTopicAuthorizedOperations(
-                        rights.operations(request, ResourceType.TOPIC, topic.name())));
-        answer.topics().addAll(hidden);
-        request.respond(new DescribeTopicPartitionsResponse(answer));
+                        permissions.operations(request, ResourceType.TOPIC, topic.name())));
+        response.topics().addAll(hidden);
+        request.respond(new DescribeTopicPartitionsResponse(response));
     }
 
-    /** Takes out what the caller may not see; what it named is answered without a word on whether it exists. */
+    /** Removes the topics that the caller may not see. The response does not reveal whether a requested topic exists. */
     private List<DescribeTopicPartitionsResponseTopic> hide(
             KafkaRequest request, SortedSet<String> topics, boolean isAllTopics) {
         if (isAllTopics) {
-            topics.removeIf(topic -> !rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+            topics.removeIf(topic -> !permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
             return List.of();
         }
         List<DescribeTopicPartitionsResponseTopic> hidden = new ArrayList<>();
         topics.removeIf(topic -> {
-            boolean isHidden = !rights.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+            boolean isHidden = !permissions.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
             if (isHidden) {
                 hidden.add(new DescribeTopicPartitionsResponseTopic()
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())

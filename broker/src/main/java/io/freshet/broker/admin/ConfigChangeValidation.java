@@ -103,8 +103,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         Map<String, String> given = withoutNulls(newConfigs, "topic");
         TopicLanes.check(given, lanes);
         InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validate(node, resource.name(), given, existingConfigs));
-LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given),staticTopicDefaults,
-                false);
+        LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given), staticTopicDefaults, false);
     }
 
     private static Map<String, String> onlyKafkaKeys(Map<String, String> configs) {
@@ -129,7 +128,7 @@ LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given),staticTo
         GroupConfig.validate(withoutNulls(newConfigs, "group"), groupConfig, shareGroupConfig);
     }
 
-    /** Kafka answers a refused broker configuration with INVALID_REQUEST, not INVALID_CONFIG; clients rely on it. */
+    /** Kafka rejects an invalid broker configuration with INVALID_REQUEST, not INVALID_CONFIG, and clients rely on that. */
     private void validateBroker(ConfigResource resource, Map<String, String> newConfigs) {
         validateBrokerName(resource.name());
         Properties given = new Properties();
@@ -152,7 +151,8 @@ LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given),staticTo
     private static Properties withoutClusterWide(Properties given, boolean perBroker) {
         Properties others = new Properties();
         given.stringPropertyNames().forEach(name -> {
-            if (!BalanceSettings.NAMES.contains(name) && !DynamicKeys.OF_FEATURES.names().contains(name)) {
+            if (!BalanceSettings.NAMES.contains(name)
+                    && !DynamicKeys.OF_FEATURES.names().contains(name)) {
                 others.setProperty(name, given.getProperty(name));
             } else if (perBroker) {
                 throw new InvalidRequestException(

@@ -26,8 +26,8 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the answer for one configuration: its value, where that comes from, and which values would hold if the stronger ones
- * were removed. {@link Secrets} are never shown. One object serves one request.
+ * Describes a configuration: its value, its source, and the values that would apply if those with higher precedence were removed.
+ * {@link Secrets} are never shown. Each instance serves one request.
  */
 final class ConfigDescriptions {
     private final BrokerConfigs broker;
@@ -171,7 +171,7 @@ final class ConfigDescriptions {
                 .setSynonyms(withSynonyms ? synonyms : List.of())
                 .setDocumentation(documentation)
                 .setConfigType(entry.type
-                        .map(ConfigDescriptions::answerType)
+                        .map(ConfigDescriptions::responseType)
                         .orElse(ConfigType.UNKNOWN)
                         .id());
     }
@@ -216,7 +216,7 @@ final class ConfigDescriptions {
         return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
     }
 
-    private static ConfigType answerType(ConfigDef.Type type) {
+    private static ConfigType responseType(ConfigDef.Type type) {
         return switch (type) {
             case BOOLEAN -> ConfigType.BOOLEAN;
             case STRING -> ConfigType.STRING;

@@ -3,10 +3,10 @@ package io.freshet.broker.admin;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.ApiVersionsHandler;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.SupportedFeatures;
 import io.freshet.broker.api.TopicControllers;
-import io.freshet.broker.authentication.LoginApis;
+import io.freshet.broker.authentication.AuthenticationApis;
 import io.freshet.broker.authentication.TokenApis;
 import io.freshet.broker.authorization.AclApis;
 import io.freshet.broker.coordinator.FindCoordinatorHandler;
@@ -44,22 +44,22 @@ public final class ControlApis {
      * @param configs the controller's own, with the dynamic ones of {@code metadata}
      */
     public static void registerForControllers(
-            ApiRouter router, BrokerConfigs configs, MetadataNode metadata, Rights rights) {
+            ApiRouter router, BrokerConfigs configs, MetadataNode metadata, Permissions permissions) {
         int nodeId = configs.nodeId();
         ClusterController controller = metadata.controller();
         TopicControllers topics = new TopicControllers(controller);
         KRaftMetadataCache cache = cacheOf(nodeId, metadata);
-        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, configs, rights));
+        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, configs, permissions));
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
-                new DescribeConfigsHandler(cache, configs, new TopicConfigs(configs), rights));
-        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(metadata, rights);
-        new TopicApis(topics, cache, configs, rights, featureKeys).register(router);
-        new AlterConfigsApis(configs, topics, rights, featureKeys).register(router);
+                new DescribeConfigsHandler(cache, configs, new TopicConfigs(configs), permissions));
+        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(metadata, permissions);
+        new TopicApis(topics, cache, configs, permissions, featureKeys).register(router);
+        new AlterConfigsApis(configs, topics, permissions, featureKeys).register(router);
         new MoveApis(controller, metadata).register(router);
-        new AclApis(metadata, rights).register(router);
+        new AclApis(metadata, permissions).register(router);
         new QuotaApis(metadata).register(router);
-        LoginApis.registerUsers(router, controller, metadata::image);
+        AuthenticationApis.registerUsers(router, controller, metadata::image);
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
     }
 
@@ -70,7 +70,7 @@ public final class ControlApis {
      */
     public static TopicControllers register(ApiRouter router, ControlParts parts) {
         int nodeId = parts.configs().nodeId();
-        Rights rights = parts.rights();
+        Permissions permissions = parts.permissions();
         KRaftMetadataCache cache = parts.cache();
         ClusterController controller = parts.metadata().controller();
         TopicControllers topics = new TopicControllers(controller);
@@ -85,22 +85,23 @@ public final class ControlApis {
         router.register(
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsHandler(router, clusterId, nodeId, SupportedFeatures.ofThisVersion(), cache::features));
-        router.register(ApiKeys.METADATA, new MetadataHandler(clusterId, cache, parts.configs(), autoCreation, rights));
-        new ClusterApis(clusterId, cache, parts.configs(), rights).register(router);
-        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(parts.metadata(), rights);
-        new TopicApis(topics, cache, parts.configs(), rights, featureKeys).register(router);
+        router.register(
+                ApiKeys.METADATA, new MetadataHandler(clusterId, cache, parts.configs(), autoCreation, permissions));
+        new ClusterApis(clusterId, cache, parts.configs(), permissions).register(router);
+        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(parts.metadata(), permissions);
+        new TopicApis(topics, cache, parts.configs(), permissions, featureKeys).register(router);
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
         new MoveApis(controller, parts.metadata()).register(router);
-        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, parts.configs(), rights));
+        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, parts.configs(), permissions));
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
-                new DescribeConfigsHandler(cache, parts.configs(), parts.topicConfigs(), rights));
-        new AlterConfigsApis(parts.configs(), topics, rights, featureKeys).register(router);
-        new AclApis(parts.metadata(), rights).register(router);
+                new DescribeConfigsHandler(cache, parts.configs(), parts.topicConfigs(), permissions));
+        new AlterConfigsApis(parts.configs(), topics, permissions, featureKeys).register(router);
+        new AclApis(parts.metadata(), permissions).register(router);
         new QuotaApis(parts.metadata()).register(router);
-        LoginApis.registerLogins(router);
-        LoginApis.registerUsers(router, controller, parts.metadata()::image);
-        new TokenApis(controller, parts.tokens(), rights).register(router);
+        AuthenticationApis.registerAuthentication(router);
+        AuthenticationApis.registerUsers(router, controller, parts.metadata()::image);
+        new TokenApis(controller, parts.tokens(), permissions).register(router);
         router.register(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cache, parts.configs()));
         router.register(
                 ApiKeys.DESCRIBE_LOG_DIRS,
@@ -132,9 +133,9 @@ public final class ControlApis {
                                         key -> parts.shares().partitionFor(SharePartitionKey.getInstance(key)),
                                         () -> autoCreation.create(Topic.SHARE_GROUP_STATE_TOPIC_NAME))),
                         cache,
-                        rights));
-        GroupApis.register(router, parts.groups(), topics, cache, rights);
-        TransactionApis.register(router, parts.transactions(), cache, groups::partitionFor, rights);
+                        permissions));
+        GroupApis.register(router, parts.groups(), topics, cache, permissions);
+        TransactionApis.register(router, parts.transactions(), cache, groups::partitionFor, permissions);
         return topics;
     }
 }

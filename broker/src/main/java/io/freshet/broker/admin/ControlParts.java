@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
-import io.freshet.broker.api.Rights;
-import io.freshet.broker.authentication.LoginTokens;
+import io.freshet.broker.api.Permissions;
+import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.group.GroupCoordination;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLogs;
@@ -13,10 +13,10 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 
 /**
- * What the control APIs work with.
+ * The dependencies of the control APIs.
  *
  * @param metadata the cluster image and the controller
- * @param cache the same image in the form that answers clients; made by {@link ControlApis#cacheOf}
+ * @param cache the same image in the form used for client responses; created by {@link ControlApis#cacheOf}
  * @param configs this broker's configuration
  * @param topicConfigs effective topic configurations, shared with the partitions
  * @param groups the running group coordinator
@@ -24,9 +24,9 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
  * @param shares the coordinator of share partitions
  * @param partitions the partitions that this broker leads
  * @param partitionSizeBytes bytes that a partition holds between its start and its end offset
- * @param rights what callers may do; the router has to know the same
+ * @param permissions the callers' permissions; the router must use the same ones
  * @param tokens follows {@code metadata}
- * @param storeName what DescribeLogDirs calls the object store, such as its URI without secrets
+ * @param storeName the object store's name in DescribeLogDirs, such as its URI without secrets
  */
 public record ControlParts(
         MetadataNode metadata,
@@ -38,6 +38,6 @@ public record ControlParts(
         ShareCoordination shares,
         PartitionLogs partitions,
         ToLongFunction<PartitionLog> partitionSizeBytes,
-        Rights rights,
-        LoginTokens tokens,
+        Permissions permissions,
+        DelegationTokens tokens,
         String storeName) {}

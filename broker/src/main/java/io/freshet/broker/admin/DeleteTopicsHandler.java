@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
@@ -32,20 +32,21 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.MetadataCache;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes topics that are given by name or by id; each is answered by itself. */
+/** Deletes topics by name or by id. Each topic has its own result. */
 final class DeleteTopicsHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_DISABLED_ERROR = 3;
 
     private final TopicControllers controllers;
     private final MetadataCache cache;
     private final BrokerConfigs configs;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    DeleteTopicsHandler(TopicControllers controllers, MetadataCache cache, BrokerConfigs configs, Rights rights) {
+    DeleteTopicsHandler(
+            TopicControllers controllers, MetadataCache cache, BrokerConfigs configs, Permissions permissions) {
         this.controllers = controllers;
         this.cache = cache;
         this.configs = configs;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -59,23 +60,23 @@ final class DeleteTopicsHandler implements RequestHandler {
         deletion.read(((DeleteTopicsRequest) request.body()).data());
         deletion.keepToQuota(request);
         if (deletion.nameById.isEmpty()) {
-            request.respond(deletion.answer());
+            request.respond(deletion.response());
             return;
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request, controllers.of(request).deleteTopics(List.copyOf(deletion.nameById.keySet())), errors -> {
                     errors.forEach((id, error) -> {
                         String name = deletion.nameById.get(id);
                         if (error.isSuccess()) {
-                            Audit.changed(request, "deleted topic " + name + " with id " + id);
+                            AuditLog.changed(request, "deleted topic " + name + " with id " + id);
                         }
                         deletion.add(name, id, error);
                     });
-                    return deletion.answer();
+                    return deletion.response();
                 });
     }
 
-    /** One request: which topics it may delete, and the answers for the others. */
+    /** The state of one request: the topics that it may delete and the results for the others. */
     private final class Deletion {
         private final Predicate<String> isVisible;
         private final Predicate<String> isDeletable;
@@ -87,9 +88,10 @@ final class DeleteTopicsHandler implements RequestHandler {
         private final Set<Uuid> repeatedIds = new HashSet<>();
 
         Deletion(KafkaRequest request) {
-            boolean hasAll = rights.shows(request, AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-            isVisible = hasAll ? topic -> true : rights.topics(request, AclOperation.DESCRIBE);
-            isDeletable = hasAll ? topic -> true : rights.topics(request, AclOperation.DELETE);
+            boolean hasAll =
+                    permissions.shows(request, AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+            isVisible = hasAll ? topic -> true : permissions.topics(request, AclOperation.DESCRIBE);
+            isDeletable = hasAll ? topic -> true : permissions.topics(request, AclOperation.DELETE);
         }
 
         void read(DeleteTopicsRequestData body) {
@@ -98,8 +100,8 @@ final class DeleteTopicsHandler implements RequestHandler {
             names.removeAll(repeatedNames);
             ids.removeAll(repeatedIds);
             repeatedNames.forEach(
-                    name -> refuse(name, Uuid.ZERO_UUID, Errors.INVALID_REQUEST, "Duplicate topic name."));
-            repeatedIds.forEach(id -> refuse(null, id, Errors.INVALID_REQUEST, "Duplicate topic id."));
+                    name -> reject(name, Uuid.ZERO_UUID, Errors.INVALID_REQUEST, "Duplicate topic name."));
+            repeatedIds.forEach(id -> reject(null, id, Errors.INVALID_REQUEST, "Duplicate topic id."));
             ids.forEach(this::resolveId);
             names.forEach(this::resolveName);
         }
@@ -122,7 +124,7 @@ final class DeleteTopicsHandler implements RequestHandler {
         private void readTopic(DeleteTopicState topic) {
             boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
             if (topic.name() != null && hasId) {
-                refuse(
+                reject(
                         topic.name(),
                         topic.topicId(),
                         Errors.INVALID_REQUEST,
@@ -130,7 +132,7 @@ final class DeleteTopicsHandler implements RequestHandler {
             } else if (topic.name() != null) {
                 readName(topic.name());
             } else if (!hasId) {
-                refuse(null, Uuid.ZERO_UUID, Errors.INVALID_REQUEST, "Neither topic name nor id were specified.");
+                reject(null, Uuid.ZERO_UUID, Errors.INVALID_REQUEST, "Neither topic name nor id were specified.");
             } else if (!ids.add(topic.topicId())) {
                 repeatedIds.add(topic.topicId());
             }
@@ -160,7 +162,7 @@ final class DeleteTopicsHandler implements RequestHandler {
                 add(name, Uuid.ZERO_UUID, new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED));
             } else if (repeatedIds.contains(id) || nameById.putIfAbsent(id, name) != null) {
                 nameById.remove(id);
-                refuse(
+                reject(
                         name,
                         id,
                         Errors.INVALID_REQUEST,
@@ -168,7 +170,7 @@ final class DeleteTopicsHandler implements RequestHandler {
             }
         }
 
-        private void refuse(@Nullable String name, Uuid id, Errors error, String message) {
+        private void reject(@Nullable String name, Uuid id, Errors error, String message) {
             add(name, id, new ApiError(error, message));
         }
 
@@ -180,7 +182,7 @@ final class DeleteTopicsHandler implements RequestHandler {
                     .setErrorMessage(error.message()));
         }
 
-        DeleteTopicsResponse answer() {
+        DeleteTopicsResponse response() {
             return new DeleteTopicsResponse(new DeleteTopicsResponseData()
                     .setResponses(new DeletableTopicResultCollection(results.iterator())));
         }

@@ -2,7 +2,7 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
@@ -51,13 +51,14 @@ final class DescribeConfigsHandler implements RequestHandler {
     private final MetadataCache cache;
     private final BrokerConfigs broker;
     private final TopicConfigs topicConfigs;
-    private final ConfigRights rights;
+    private final ConfigAuthorization permissions;
 
-    DescribeConfigsHandler(MetadataCache cache, BrokerConfigs broker, TopicConfigs topicConfigs, Rights rights) {
+    DescribeConfigsHandler(
+            MetadataCache cache, BrokerConfigs broker, TopicConfigs topicConfigs, Permissions permissions) {
         this.cache = cache;
         this.broker = broker;
         this.topicConfigs = topicConfigs;
-        this.rights = new ConfigRights(rights);
+        this.permissions = new ConfigAuthorization(permissions);
     }
 
     @Override
@@ -118,7 +119,7 @@ final class DescribeConfigsHandler implements RequestHandler {
             Map<String, Object> groupDefaults) {
         ConfigResource id =
                 new ConfigResource(ConfigResource.Type.forId(resource.resourceType()), resource.resourceName());
-        rights.require(request, AclOperation.DESCRIBE_CONFIGS, id);
+        permissions.require(request, AclOperation.DESCRIBE_CONFIGS, id);
         Properties own = image.configProperties(id);
         return switch (id.type()) {
             case TOPIC -> describeTopic(resource, own, descriptions);

@@ -22,8 +22,8 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
 /**
- * Tells the size of the partitions that this broker leads. There is one "log directory", the object store; its total and
- * usable size are unknown, since an object store has no such limit to tell.
+ * Reports the sizes of the partitions that this broker leads. The object store is the only "log directory". Its total and usable sizes are
+ * unknown, because an object store has no such limits.
  */
 final class DescribeLogDirsHandler implements RequestHandler {
     private final String storeName;

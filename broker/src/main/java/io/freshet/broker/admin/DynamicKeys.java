@@ -20,8 +20,8 @@ import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker configurations that can be changed while brokers run. Kafka's tools change some that have nothing to act on here,
- * such as the pace at which moving replicas are copied: those are taken, and their description says so.
+ * The broker configurations that can be changed at runtime. Kafka's tools change some that have no effect here, such as replication
+ * throttles. Those are accepted, and their descriptions state that they have no effect.
  */
 final class DynamicKeys {
     private static final String NO_COPIES =
@@ -31,7 +31,7 @@ final class DynamicKeys {
 
     private static final Map<String, String> WITHOUT_EFFECT = withoutEffect();
 
-    /** Configurations of Kafka that are read anew at each use, see {@link LiveBrokerConfig}. */
+    /** Kafka configurations that are read on each use; see {@link LiveBrokerConfig}. */
     static final Set<String> LIVE = Set.of(
             "errors.deadletterqueue.auto.create.topics.enable",
             "errors.deadletterqueue.topic.name.prefix",
@@ -87,7 +87,10 @@ final class DynamicKeys {
 
     private static ConfigDef ofFeatures() {
         ConfigDef keys = new ConfigDef();
-        InstalledFeatures.ALL.stream().flatMap(feature -> feature.dynamicKeys().stream()).map(FreshetKeys.CONFIG_DEF.configKeys()::get).forEach(keys::define);
+        InstalledFeatures.ALL.stream()
+                .flatMap(feature -> feature.dynamicKeys().stream())
+                .map(FreshetKeys.CONFIG_DEF.configKeys()::get)
+                .forEach(keys::define);
         return keys;
     }
 
@@ -124,18 +127,18 @@ final class DynamicKeys {
 
     /** Throws InvalidRequestException with the way out if one of {@code names} can only be set in a file. */
     static void check(Set<String> names) {
-        List<String> refused =
+        List<String> rejected =
                 names.stream().filter(name -> !isAccepted(name)).sorted().toList();
-        if (refused.isEmpty()) {
+        if (rejected.isEmpty()) {
             return;
         }
-        if (refused.contains("cordoned.log.dirs")) {
+        if (rejected.contains("cordoned.log.dirs")) {
             throw new InvalidRequestException(
                     "cordoned.log.dirs is not supported because partitions are not stored in log directories. To"
                             + " keep partitions off a broker, set " + FreshetKeys.BROKER_DRAINED
                             + "=true for it (freshet broker drain).");
         }
-        throw new InvalidRequestException("Cannot update these configs dynamically: " + refused
+        throw new InvalidRequestException("Cannot update these configs dynamically: " + rejected
                 + ". Set them in the broker's configuration file and restart it.");
     }
 }

@@ -7,8 +7,8 @@ import org.apache.kafka.image.ConfigurationsImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's configuration with the values that were set while it runs: each read of one of {@link DynamicKeys#LIVE} gives the
- * newest. Everything else is as the file says. Safe for use by many threads.
+ * A broker configuration that includes dynamic values: each read of a key in {@link DynamicKeys#LIVE} returns the latest value. All other
+ * values come from the file. Thread-safe.
  */
 final class LiveBrokerConfig extends AbstractConfig {
     private final BrokerConfigs broker;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 
-/** Tells a client about brokers and topics, and begins to create topics that it asks for where that is allowed. */
+/** Returns broker and topic metadata, and starts creating requested topics where that is allowed. */
 final class MetadataHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_TOPIC_IDS = 12;
     private static final int FIRST_VERSION_WITH_LISTENER_ERRORS = 6;
@@ -38,19 +38,19 @@ final class MetadataHandler implements RequestHandler {
     private final KRaftMetadataCache cache;
     private final BrokerConfigs configs;
     private final TopicAutoCreation autoCreation;
-    private final Rights rights;
+    private final Permissions permissions;
 
     MetadataHandler(
             String clusterId,
             KRaftMetadataCache cache,
             BrokerConfigs configs,
             TopicAutoCreation autoCreation,
-            Rights rights) {
+            Permissions permissions) {
         this.clusterId = clusterId;
         this.cache = cache;
         this.configs = configs;
         this.autoCreation = autoCreation;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -68,8 +68,8 @@ final class MetadataHandler implements RequestHandler {
         List<MetadataResponseTopic> hidden = hide(request, body, wanted);
         List<MetadataResponseTopic> described = describe(request, body, wanted, listener);
         if (version >= FIRST_VERSION_WITH_OPERATIONS && body.data().includeTopicAuthorizedOperations()) {
-            described.forEach(topic ->
-                    topic.setTopicAuthorizedOperations(rights.operations(request, ResourceType.TOPIC, topic.name())));
+            described.forEach(topic -> topic.setTopicAuthorizedOperations(
+                    permissions.operations(request, ResourceType.TOPIC, topic.name())));
         }
         topics.addAll(described);
         topics.addAll(hidden);
@@ -97,10 +97,10 @@ final class MetadataHandler implements RequestHandler {
         }
     }
 
-    /** The names that are asked for; ids that no topic has are answered into {@code unknown}. */
+    /** Returns the requested topic names. Results for unknown topic ids are added to {@code unknown}. */
     private Set<String> wantedTopics(MetadataRequest body, List<MetadataResponseTopic> unknown) {
         if (body.isAllTopics()) {
-            return rights == Rights.ALL ? cache.getAllTopics() : new HashSet<>(cache.getAllTopics());
+            return permissions == Permissions.ALL ? cache.getAllTopics() : new HashSet<>(cache.getAllTopics());
         }
         Set<Uuid> ids = new HashSet<>(body.topicIds());
         ids.remove(Uuid.ZERO_UUID);
@@ -119,24 +119,24 @@ final class MetadataHandler implements RequestHandler {
     }
 
     /**
-     * Takes the topics out of {@code wanted} that the caller may not see or, where asking would create them, not create. Those
-     * that it named are answered with an error that does not tell whether they exist.
+     * Removes from {@code wanted} the topics that the caller may not describe or, if they would be auto-created, may not create. Explicitly
+     * requested topics get an error that does not reveal whether they exist.
      */
     private List<MetadataResponseTopic> hide(KafkaRequest request, MetadataRequest body, Set<String> wanted) {
-        if (rights == Rights.ALL) {
+        if (permissions == Permissions.ALL) {
             return List.of();
         }
         if (body.isAllTopics()) {
-            wanted.removeIf(topic -> !rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+            wanted.removeIf(topic -> !permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
             return List.of();
         }
         boolean isById = body.topicIds().stream().anyMatch(id -> !id.equals(Uuid.ZERO_UUID));
         boolean mayCreate = !configs.isAutoCreateEnabled()
                 || !body.allowAutoTopicCreation()
-                || rights.shows(request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+                || permissions.shows(request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         List<MetadataResponseTopic> hidden = new ArrayList<>();
         wanted.removeIf(topic -> {
-            if (!rights.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
+            if (!permissions.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
                 hidden.add(
                         isById
                                 ? error(Errors.TOPIC_AUTHORIZATION_FAILED, null).setTopicId(cache.getTopicId(topic))
@@ -144,13 +144,13 @@ final class MetadataHandler implements RequestHandler {
                                         .setIsInternal(false));
                 return true;
             }
-            boolean isRefused = !mayCreate
+            boolean isRejected = !mayCreate
                     && !cache.contains(topic)
-                    && !rights.allows(request, AclOperation.CREATE, ResourceType.TOPIC, topic);
-            if (isRefused) {
+                    && !permissions.allows(request, AclOperation.CREATE, ResourceType.TOPIC, topic);
+            if (isRejected) {
                 hidden.add(error(Errors.TOPIC_AUTHORIZATION_FAILED, topic));
             }
-            return isRefused;
+            return isRejected;
         });
         return hidden;
     }
@@ -160,7 +160,7 @@ final class MetadataHandler implements RequestHandler {
         short version = request.header().apiVersion();
         List<MetadataResponseTopic> known =
                 cache.getTopicMetadata(wanted, listener, version == 0, version >= FIRST_VERSION_WITH_LISTENER_ERRORS);
-        known.forEach(this::tellDeadLeaders);
+        known.forEach(this::reportDeadLeaders);
         if (known.size() == wanted.size() || body.isAllTopics()) {
             return known;
         }
@@ -175,7 +175,7 @@ final class MetadataHandler implements RequestHandler {
     }
 
     /** A leader that is gone, and not replaced yet, is still written down: it is not its listener that lacks. */
-    private void tellDeadLeaders(MetadataResponseTopic topic) {
+    private void reportDeadLeaders(MetadataResponseTopic topic) {
         for (MetadataResponsePartition partition : topic.partitions()) {
             boolean isDead = partition.errorCode() == Errors.LISTENER_NOT_FOUND.code()
                     && cache.getLeaderAndIsr(topic.name(), partition.partitionIndex())
@@ -192,7 +192,7 @@ final class MetadataHandler implements RequestHandler {
             return error(Errors.INVALID_TOPIC_EXCEPTION, topic);
         }
         if (mayCreate && autoCreation.create(topic, request)) {
-            Audit.changed(request, "asked for topic " + topic + ", which is created");
+            AuditLog.changed(request, "asked for topic " + topic + ", which is created");
         }
         return error(Errors.UNKNOWN_TOPIC_OR_PARTITION, topic);
     }
@@ -209,6 +209,6 @@ final class MetadataHandler implements RequestHandler {
         boolean isAsked = version >= FIRST_VERSION_WITH_OPERATIONS
                 && version <= LAST_VERSION_WITH_CLUSTER_OPERATIONS
                 && body.data().includeClusterAuthorizedOperations();
-        return isAsked ? rights.clusterOperations(request) : MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED;
+        return isAsked ? permissions.clusterOperations(request) : MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED;
     }
 }

@@ -2,7 +2,7 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.KafkaRequest;
@@ -32,8 +32,8 @@ import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
- * What an operator asks of the places of partitions and of brokers. Elections and reassignments are answered when they are
- * written down; the leaders carry them out a moment later.
+ * The admin APIs for partition placement and brokers. Elections and reassignments return once they are recorded; the leaders execute them
+ * shortly afterward.
  */
 final class MoveApis {
     private final ClusterController controller;
@@ -54,22 +54,22 @@ final class MoveApis {
 
     private void alter(KafkaRequest request) {
         AlterPartitionReassignmentsRequest body = (AlterPartitionReassignmentsRequest) request.body();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request, controller.alterPartitionReassignments(body.data()), AlterPartitionReassignmentsResponse::new);
     }
 
     private void elect(KafkaRequest request) {
         ElectLeadersRequest body = (ElectLeadersRequest) request.body();
-        Replies.whenDone(request, controller.electLeaders(body.data()), MoveApis::response);
+        AsyncResponses.whenDone(request, controller.electLeaders(body.data()), MoveApis::response);
     }
 
-    private static ElectLeadersResponse response(ElectLeadersResponseData answer) {
-        return new ElectLeadersResponse(answer);
+    private static ElectLeadersResponse response(ElectLeadersResponseData response) {
+        return new ElectLeadersResponse(response);
     }
 
     private void unregister(KafkaRequest request) {
         int brokerId = ((UnregisterBrokerRequest) request.body()).data().brokerId();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 controller.unregisterBroker(brokerId),
                 done -> new UnregisterBrokerResponse(new UnregisterBrokerResponseData()));
@@ -77,7 +77,7 @@ final class MoveApis {
 
     private void unregisterController(KafkaRequest request) {
         int controllerId = ((UnregisterControllerRequest) request.body()).data().controllerId();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 controller.unregisterController(controllerId),
                 done -> new UnregisterControllerResponse(new UnregisterControllerResponseData()));
@@ -86,26 +86,26 @@ final class MoveApis {
     private void list(KafkaRequest request) {
         List<ListPartitionReassignmentsTopics> wanted =
                 ((ListPartitionReassignmentsRequest) request.body()).data().topics();
-        ListPartitionReassignmentsResponseData answer =
+        ListPartitionReassignmentsResponseData response =
                 new ListPartitionReassignmentsResponseData().setErrorMessage(null);
         TopicsImage topics = metadata.image().topics();
         if (wanted == null) {
             for (TopicImage topic : topics.topicsById().values()) {
-                list(answer, topic, topic.partitions().keySet());
+                list(response, topic, topic.partitions().keySet());
             }
         } else {
             for (ListPartitionReassignmentsTopics named : wanted) {
                 TopicImage topic = topics.getTopic(named.name());
                 if (topic != null) {
-                    list(answer, topic, named.partitionIndexes());
+                    list(response, topic, named.partitionIndexes());
                 }
             }
         }
-        request.respond(new ListPartitionReassignmentsResponse(answer));
+        request.respond(new ListPartitionReassignmentsResponse(response));
     }
 
     private static void list(
-            ListPartitionReassignmentsResponseData answer, TopicImage topic, Collection<Integer> partitions) {
+            ListPartitionReassignmentsResponseData response, TopicImage topic, Collection<Integer> partitions) {
         OngoingTopicReassignment ofTopic = new OngoingTopicReassignment().setName(topic.name());
         for (int id : partitions) {
             PartitionRegistration partition = topic.partitions().get(id);
@@ -119,7 +119,7 @@ final class MoveApis {
             }
         }
         if (!ofTopic.partitions().isEmpty()) {
-            answer.topics().add(ofTopic);
+            response.topics().add(ofTopic);
         }
     }
 

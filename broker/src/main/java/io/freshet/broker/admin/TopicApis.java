@@ -2,9 +2,9 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
@@ -32,26 +32,29 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.MetadataCache;
 
-/** Creating topics and adding partitions: doubled names, missing rights and what is beyond a quota are refused here, the rest goes to the controller. */
+/**
+ * Creates topics and adds partitions. Duplicate names, unauthorized topics and quota violations are rejected here; the rest is sent to the
+ * controller.
+ */
 final class TopicApis {
     private static final Errors THROTTLED = Errors.THROTTLING_QUOTA_EXCEEDED;
 
     private final TopicControllers controllers;
     private final MetadataCache cache;
     private final BrokerConfigs configs;
-    private final Rights rights;
+    private final Permissions permissions;
     private final TopicKeyAuthorization featureKeys;
 
     TopicApis(
             TopicControllers controllers,
             MetadataCache cache,
             BrokerConfigs configs,
-            Rights rights,
+            Permissions permissions,
             TopicKeyAuthorization featureKeys) {
         this.controllers = controllers;
         this.cache = cache;
         this.configs = configs;
-        this.rights = rights;
+        this.permissions = permissions;
         this.featureKeys = featureKeys;
     }
 
@@ -64,48 +67,49 @@ final class TopicApis {
         CreateTopicsRequestData body = ((CreateTopicsRequest) request.body()).data();
         Duplicates names =
                 Duplicates.of(body.topics().stream().map(CreatableTopic::name).toList());
-        List<CreatableTopicResult> refused = new ArrayList<>();
-        names.repeated.forEach(name -> refused.add(refusedTopic(name, "Duplicate topic name.")));
+        List<CreatableTopicResult> rejected = new ArrayList<>();
+        names.repeated.forEach(name -> rejected.add(rejectedTopic(name, "Duplicate topic name.")));
         if (names.once.remove(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-            refused.add(refusedTopic(
+            rejected.add(rejectedTopic(
                     Topic.CLUSTER_METADATA_TOPIC_NAME,
                     "Creation of internal topic " + Topic.CLUSTER_METADATA_TOPIC_NAME + " is prohibited."));
         }
-        if (!rights.shows(request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
-            refuse(names.once, rights.topics(request, AclOperation.CREATE))
-                    .forEach(name -> refused.add(refusedTopic(name, "Authorization failed.")
+        if (!permissions.shows(request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+            reject(names.once, permissions.topics(request, AclOperation.CREATE))
+                    .forEach(name -> rejected.add(rejectedTopic(name, "Authorization failed.")
                             .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
             for (String name : List.copyOf(names.once)) {
                 featureKeys.denial(request, body.topics().find(name)).ifPresent(reason -> {
                     names.once.remove(name);
-                    refused.add(refusedTopic(name, reason).setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+                    rejected.add(rejectedTopic(name, reason).setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
                 });
             }
         }
         if (!body.validateOnly()) {
-            for (String name : refuseBeyondQuota(
+            for (String name : rejectBeyondQuota(
                     names.once, request, name -> newPartitions(body.topics().find(name)))) {
-                refused.add(refusedTopic(name, THROTTLED.message()).setErrorCode(THROTTLED.code()));
+                rejected.add(rejectedTopic(name, THROTTLED.message()).setErrorCode(THROTTLED.code()));
             }
         }
         Set<String> describable = new HashSet<>(names.once);
-        describable.removeIf(name -> !rights.shows(request, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name));
+        describable.removeIf(
+                name -> !permissions.shows(request, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name));
         CreateTopicsRequestData accepted = body.duplicate();
         accepted.topics().removeIf(topic -> !names.once.contains(topic.name()));
-        Replies.whenDone(request, controllers.of(request).createTopics(accepted, describable), response -> {
+        AsyncResponses.whenDone(request, controllers.of(request).createTopics(accepted, describable), response -> {
             if (!body.validateOnly()) {
                 response.topics().stream()
                         .filter(topic -> topic.errorCode() == Errors.NONE.code())
-                        .forEach(topic -> Audit.changed(request, "created topic " + topic.name()));
+                        .forEach(topic -> AuditLog.changed(request, "created topic " + topic.name()));
             }
-            response.topics().addAll(refused);
+            response.topics().addAll(rejected);
             return new CreateTopicsResponse(response);
         });
     }
 
-    private static List<String> refuseBeyondQuota(
+    private static List<String> rejectBeyondQuota(
             Set<String> names, KafkaRequest request, ToIntFunction<String> partitions) {
-        return refuse(names, name -> request.mayChangePartitions(partitions.applyAsInt(name)));
+        return reject(names, name -> request.mayChangePartitions(partitions.applyAsInt(name)));
     }
 
     private int newPartitions(CreatableTopic topic) {
@@ -119,13 +123,13 @@ final class TopicApis {
     }
 
     /** Takes the names out that are not {@code allowed}, and returns them. */
-    private static List<String> refuse(Set<String> names, Predicate<String> allowed) {
-        List<String> refused = names.stream().filter(allowed.negate()).toList();
-        refused.forEach(names::remove);
-        return refused;
+    private static List<String> reject(Set<String> names, Predicate<String> allowed) {
+        List<String> rejected = names.stream().filter(allowed.negate()).toList();
+        rejected.forEach(names::remove);
+        return rejected;
     }
 
-    private static CreatableTopicResult refusedTopic(String name, String message) {
+    private static CreatableTopicResult rejectedTopic(String name, String message) {
         return new CreatableTopicResult()
                 .setName(name)
                 .setErrorCode(Errors.INVALID_REQUEST.code())
@@ -136,32 +140,34 @@ final class TopicApis {
         CreatePartitionsRequestData body = ((CreatePartitionsRequest) request.body()).data();
         Duplicates names = Duplicates.of(
                 body.topics().stream().map(CreatePartitionsTopic::name).toList());
-        List<String> unauthorized = refuse(names.once, rights.topics(request, AclOperation.ALTER));
+        List<String> unauthorized = reject(names.once, permissions.topics(request, AclOperation.ALTER));
         List<String> throttled = body.validateOnly()
                 ? List.of()
-                : refuseBeyondQuota(
+                : rejectBeyondQuota(
                         names.once, request, name -> newPartitions(body.topics().find(name)));
         List<CreatePartitionsTopic> accepted = body.topics().stream()
                 .filter(topic -> names.once.contains(topic.name()))
                 .toList();
-        Replies.whenDone(request, controllers.of(request).createPartitions(accepted, body.validateOnly()), created -> {
-            if (!body.validateOnly()) {
-                created.stream()
-                        .filter(topic -> topic.errorCode() == Errors.NONE.code())
-                        .forEach(topic -> Audit.changed(request, "added partitions to topic " + topic.name()));
-            }
-            List<CreatePartitionsTopicResult> results = new ArrayList<>(created);
-            names.repeated.forEach(name -> results.add(new CreatePartitionsTopicResult()
-                    .setName(name)
-                    .setErrorCode(Errors.INVALID_REQUEST.code())
-                    .setErrorMessage("Duplicate topic name.")));
-            unauthorized.forEach(name -> results.add(new CreatePartitionsTopicResult()
-                    .setName(name)
-                    .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
-            throttled.forEach(name ->
-                    results.add(new CreatePartitionsTopicResult().setName(name).setErrorCode(THROTTLED.code())));
-            return new CreatePartitionsResponse(new CreatePartitionsResponseData().setResults(results));
-        });
+        AsyncResponses.whenDone(
+                request, controllers.of(request).createPartitions(accepted, body.validateOnly()), created -> {
+                    if (!body.validateOnly()) {
+                        created.stream()
+                                .filter(topic -> topic.errorCode() == Errors.NONE.code())
+                                .forEach(topic ->
+                                        AuditLog.changed(request, "added partitions to topic " + topic.name()));
+                    }
+                    List<CreatePartitionsTopicResult> results = new ArrayList<>(created);
+                    names.repeated.forEach(name -> results.add(new CreatePartitionsTopicResult()
+                            .setName(name)
+                            .setErrorCode(Errors.INVALID_REQUEST.code())
+                            .setErrorMessage("Duplicate topic name.")));
+                    unauthorized.forEach(name -> results.add(new CreatePartitionsTopicResult()
+                            .setName(name)
+                            .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
+                    throttled.forEach(name -> results.add(
+                            new CreatePartitionsTopicResult().setName(name).setErrorCode(THROTTLED.code())));
+                    return new CreatePartitionsResponse(new CreatePartitionsResponseData().setResults(results));
+                });
     }
 
     /** Names that a request gives once, and those that it gives more often. */

@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates topics because someone asked about them: a client for a topic that does not exist, or a coordinator for the
- * topic that holds its state. Nobody waits: the asker is told to ask again. Safe for use by many threads; a topic is created
- * once at a time.
+ * Creates topics on demand: for a client that requests a nonexistent topic, or for a coordinator that needs its state topic. The caller
+ * does not wait and has to retry. Thread-safe; at most one creation per topic is in progress.
  */
 public final class TopicAutoCreation {
     private static final Logger LOG = LoggerFactory.getLogger(TopicAutoCreation.class);
@@ -97,11 +96,11 @@ public final class TopicAutoCreation {
     }
 
     /** The same for a client, if its quota has room for the partitions. */
-    boolean create(String topic, KafkaRequest asker) {
+    boolean create(String topic, KafkaRequest requester) {
         return inFlight.size() < MAX_IN_FLIGHT
                 && !inFlight.contains(topic)
-                && asker.mayChangePartitions(configs.partitionCount(creatable(topic)))
-                && submit(topic, controllers.of(asker));
+                && requester.mayChangePartitions(configs.partitionCount(creatable(topic)))
+                && submit(topic, controllers.of(requester));
     }
 
     private static void report(String topic, @Nullable CreateTopicsResponseData response, @Nullable Throwable error) {

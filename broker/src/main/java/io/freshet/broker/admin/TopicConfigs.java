@@ -51,7 +51,7 @@ public final class TopicConfigs implements Function<String, LogConfig> {
             this.defaults = broker.topicDefaults(image);
         }
 
-        /** By identity: comparing contents would cost more than parsing anew. */
+        /** Compares by identity, because comparing contents would cost more than parsing again. */
         @SuppressWarnings("ReferenceEquality")
         boolean isOf(ConfigurationsImage other) {
             return image == other;

@@ -3,7 +3,7 @@ package io.freshet.broker.admin;
 
 import io.freshet.broker.FeatureTopicKeys;
 import io.freshet.broker.InstalledFeatures;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.Caller;
@@ -17,14 +17,13 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 
 /** Applies the additional authorization checks that features declare for their topic configurations. Thread-safe; never blocks. */
 final class TopicKeyAuthorization {
-    
 
     private final MetadataNode metadata;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    TopicKeyAuthorization(MetadataNode metadata, Rights rights) {
+    TopicKeyAuthorization(MetadataNode metadata, Permissions permissions) {
         this.metadata = metadata;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     /** Why the caller may not create the topic; empty if it may. */
@@ -36,8 +35,8 @@ final class TopicKeyAuthorization {
 
     /** @throws TopicAuthorizationException if the caller may not replace the resource's configuration with {@code configs} */
     void requireValues(Caller caller, ConfigResource resource, Map<String, String> configs) {
-        if (resource.type() != ConfigResource.Type.TOPIC
-                ) {return;
+        if (resource.type() != ConfigResource.Type.TOPIC) {
+            return;
         }
         Optional<String> denial = denial(caller, resource.name(), configs, present(resource));
         if (denial.isPresent()) {
@@ -62,7 +61,11 @@ final class TopicKeyAuthorization {
         return metadata.image().configs().configMapForResource(resource);
     }
 
-private Optional<String> denial(Caller caller, String topic, Map<String, String> configs, Map<String, String> existing) {
-  FeatureTopicKeys.Change change = new FeatureTopicKeys.Change(caller, topic, configs, existing);
-  return InstalledFeatures.TOPIC_KEYS.stream().flatMap(keys -> keys.denial(change, rights, metadata).stream()).findFirst(); }
+    private Optional<String> denial(
+            Caller caller, String topic, Map<String, String> configs, Map<String, String> existing) {
+        FeatureTopicKeys.Change change = new FeatureTopicKeys.Change(caller, topic, configs, existing);
+        return InstalledFeatures.TOPIC_KEYS.stream()
+                .flatMap(keys -> keys.denial(change, permissions, metadata).stream())
+                .findFirst();
+    }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.metadata.ClusterController;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
@@ -22,12 +22,13 @@ final class UpdateFeaturesHandler implements RequestHandler {
 
     @Override
     public void handle(KafkaRequest request) {
-        UpdateFeaturesRequestData asked = ((UpdateFeaturesRequest) request.body()).data();
-        Set<String> names =
-                asked.featureUpdates().stream().map(FeatureUpdateKey::feature).collect(Collectors.toSet());
-        Replies.whenDone(
+        UpdateFeaturesRequestData requested = ((UpdateFeaturesRequest) request.body()).data();
+        Set<String> names = requested.featureUpdates().stream()
+                .map(FeatureUpdateKey::feature)
+                .collect(Collectors.toSet());
+        AsyncResponses.whenDone(
                 request,
-                controller.updateFeatures(asked),
+                controller.updateFeatures(requested),
                 error -> UpdateFeaturesResponse.createWithErrors(error, names, 0));
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Describing and changing the cluster: topics, configurations, brokers. Reads come from the metadata image, changes go to
- * the quorum's controller. {@link io.freshet.broker.admin.ControlApis} is the entrance.
+ * Describes and changes the cluster's topics, configurations and brokers. Reads use the metadata image, and changes go to the quorum's
+ * controller. {@link io.freshet.broker.admin.ControlApis} is the entry point.
  */
 @NullMarked
 package io.freshet.broker.admin;

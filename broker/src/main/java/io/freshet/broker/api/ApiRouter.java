@@ -15,28 +15,28 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands each request to the handler of its API. Routes are registered by the server's start before the first request is
- * accepted; afterwards the router is safe for use by many threads.
+ * Dispatches each request to the handler of its API. Routes are registered during startup, before the first request is accepted; after that
+ * the router is thread-safe.
  *
- * <p>A request of an API or a version that is not registered ends its connection, as Kafka does: the client was told what is
- * served. ApiVersions alone is handed on in every version, since its answer is how a client learns.
+ * <p>As in Kafka, a request for an unregistered API or version closes its connection, because the supported ones were advertised to the
+ * client. Only ApiVersions is dispatched in every version, since clients discover the versions from its response.
  *
- * <p>With an authorizer, a request comes to its handler only if the caller has what the API needs.
+ * <p>With an authorizer, a request reaches its handler only if the caller has the permissions that the API requires.
  */
 public final class ApiRouter implements RequestHandler {
-    private final Rights rights;
-    private final Function<ApiKeys, Entrance> entrances;
+    private final Permissions permissions;
+    private final Function<ApiKeys, AuthorizationCheck> checks;
     private volatile Map<ApiKeys, Route> routes = new EnumMap<>(ApiKeys.class);
 
     /** A router for callers that may do everything. */
     public ApiRouter() {
-        this(Rights.ALL, api -> Entrance.OPEN);
+        this(Permissions.ALL, api -> AuthorizationCheck.OPEN);
     }
 
-    /** @param entrances what each API needs; throws for one that it does not know */
-    public ApiRouter(Rights rights, Function<ApiKeys, Entrance> entrances) {
-        this.rights = rights;
-        this.entrances = entrances;
+    /** @param checks what each API needs; throws for one that it does not know */
+    public ApiRouter(Permissions permissions, Function<ApiKeys, AuthorizationCheck> checks) {
+        this.permissions = permissions;
+        this.checks = checks;
     }
 
     /** Serves {@code api} in every stable version that the protocol library knows. */
@@ -52,7 +52,7 @@ public final class ApiRouter implements RequestHandler {
         return register(api, minVersion, maxVersion, true, handler);
     }
 
-    /** Serves {@code api} without telling clients: it is for other nodes only. */
+    /** Serves {@code api} without advertising it to clients, because only other nodes use it. */
     public ApiRouter registerUnlisted(ApiKeys api, RequestHandler handler) {
         return register(api, api.oldestVersion(), api.latestVersion(false), false, handler);
     }
@@ -66,7 +66,7 @@ public final class ApiRouter implements RequestHandler {
         }
         EnumMap<ApiKeys, Route> changed = new EnumMap<>(routes);
         Route route = new Route(
-                new ServedVersions((short) minVersion, (short) maxVersion), entrances.apply(api), isListed, handler);
+                new ServedVersions((short) minVersion, (short) maxVersion), checks.apply(api), isListed, handler);
         if (changed.putIfAbsent(api, route) != null) {
             throw new IllegalArgumentException(api + " already has a handler; register each API only once");
         }
@@ -87,7 +87,7 @@ public final class ApiRouter implements RequestHandler {
                 return;
             }
             ready.thenRun(() -> handler.handle(request)).exceptionally(error -> {
-                Replies.fail(request, error);
+                AsyncResponses.fail(request, error);
                 return null;
             });
         });
@@ -95,16 +95,16 @@ public final class ApiRouter implements RequestHandler {
 
     /**
      * Puts a feature's handler in front of the current handler of an API, so the last one added receives a request first. Requests have
-     * passed their quotas, the API's {@link Entrance} and the {@link RequestLimits} by then.
+     * passed their quotas, the API's {@link AuthorizationCheck} and the {@link RequestLimits} by then.
      */
     public synchronized void wrap(ApiKeys api, UnaryOperator<RequestHandler> wrapper) {
         Route route = Objects.requireNonNull(routes.get(api), api + " has no handler");
         EnumMap<ApiKeys, Route> changed = new EnumMap<>(routes);
-        changed.put(api, new Route(route.versions, route.entrance, route.isListed, wrapper.apply(route.handler)));
+        changed.put(api, new Route(route.versions, route.check, route.isListed, wrapper.apply(route.handler)));
         routes = changed;
     }
 
-    /** The APIs that clients are told of, each with its versions. */
+    /** The APIs and versions that are advertised to clients. */
     public Map<ApiKeys, ServedVersions> served() {
         EnumMap<ApiKeys, ServedVersions> served = new EnumMap<>(ApiKeys.class);
         routes.forEach((api, route) -> {
@@ -125,15 +125,15 @@ public final class ApiRouter implements RequestHandler {
             return;
         }
         try {
-            if (rights != Rights.ALL) {
-                route.entrance.check(request, rights);
+            if (permissions != Permissions.ALL) {
+                route.check.check(request, permissions);
             }
             RequestLimits.check(request.body());
             route.handler.handle(request);
         } catch (AuthorizerNotReadyException e) {
             request.disconnect("the ACLs are not loaded yet, and " + request.principal() + " is not in super.users");
         } catch (RuntimeException e) {
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
         }
     }
 
@@ -144,7 +144,7 @@ public final class ApiRouter implements RequestHandler {
         }
     }
 
-    private record Route(ServedVersions versions, Entrance entrance, boolean isListed, RequestHandler handler) {
+    private record Route(ServedVersions versions, AuthorizationCheck check, boolean isListed, RequestHandler handler) {
         boolean accepts(ApiKeys api, short version) {
             return api == ApiKeys.API_VERSIONS || versions.contains(version);
         }

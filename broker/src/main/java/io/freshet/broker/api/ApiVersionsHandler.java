@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.server.common.FinalizedFeatures;
 
-/** Tells a client which APIs, versions and features this broker serves: what is registered, nothing else. */
+/** Reports the APIs, versions and features that this broker supports. Only registered APIs are listed. */
 public final class ApiVersionsHandler implements RequestHandler {
     /** The first version in which a client may name the cluster and node that it means to talk to. */
     private static final int FIRST_VERSION_WITH_IDENTITY = 5;
@@ -45,10 +45,10 @@ public final class ApiVersionsHandler implements RequestHandler {
     @Override
     public void handle(KafkaRequest request) {
         request.respond(
-                answer((ApiVersionsRequest) request.body(), request.header().apiVersion()));
+                response((ApiVersionsRequest) request.body(), request.header().apiVersion()));
     }
 
-    private AbstractResponse answer(ApiVersionsRequest body, short version) {
+    private AbstractResponse response(ApiVersionsRequest body, short version) {
         if (body.hasUnsupportedRequestVersion()) {
             return body.getErrorResponse(0, Errors.UNSUPPORTED_VERSION.exception());
         }
@@ -68,7 +68,7 @@ public final class ApiVersionsHandler implements RequestHandler {
                 .build();
     }
 
-    /** A client that means another cluster or node has stale addresses and must find its brokers anew. */
+    /** A client that expects another cluster or node has stale addresses and must bootstrap again. */
     private boolean meansAnother(ApiVersionsRequest body) {
         String meantClusterId = body.data().clusterId();
         return body.version() >= FIRST_VERSION_WITH_IDENTITY

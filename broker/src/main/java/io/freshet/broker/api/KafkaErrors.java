@@ -12,15 +12,14 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 
 /**
- * The one table from this project's error kinds to Kafka's error codes: what a client is told when a command (topics,
- * configurations) fails, when records (produce, fetch, offsets by time) cannot be written or read, and when a coordinator
- * of groups or transactions cannot work. Kafka's own exceptions keep their code.
+ * Maps this project's error kinds to Kafka error codes for failed commands (topics, configurations), failed record writes and reads
+ * (produce, fetch, offsets by timestamp), and failures of group and transaction coordinators. Kafka's exceptions keep their codes.
  *
- * <p>Trouble with records that may pass becomes NOT_LEADER_OR_FOLLOWER, the one code that every client of any age repeats on
- * produce and on fetch; librdkafka before 1.5, Sarama, brod and aiokafka give up at KAFKA_STORAGE_ERROR. The client asks for
- * metadata and tries again, here or where the partition is by then. Producers take it as "was not written", so it must not
- * stand for an append whose end is unknown: that is REQUEST_TIMED_OUT, a code that consumers do not expect. For
- * coordinators it is NOT_COORDINATOR, which alone all clients repeat on each of their requests.
+ * <p>A transient failure to write or read records becomes NOT_LEADER_OR_FOLLOWER, the only code that clients of all versions retry for both
+ * produce and fetch; librdkafka before 1.5, Sarama, brod and aiokafka do not retry KAFKA_STORAGE_ERROR. The client refreshes its metadata
+ * and retries with the current leader. Producers interpret the code as "not written", so it must not be used for an append with an unknown
+ * outcome. That case is REQUEST_TIMED_OUT, which consumers do not expect. Coordinators use NOT_COORDINATOR, the only code that all clients
+ * retry for every coordinator request.
  */
 public final class KafkaErrors {
     private KafkaErrors() {}
@@ -70,7 +69,7 @@ public final class KafkaErrors {
 
     private record Row(Errors command, Errors records, Errors coordinators) {
         /** Trouble that may pass: clients have to repeat what they asked. */
-        static Row passing(Errors command) {
+        static Row retriable(Errors command) {
             return new Row(command, Errors.NOT_LEADER_OR_FOLLOWER, Errors.NOT_COORDINATOR);
         }
 
@@ -85,12 +84,12 @@ public final class KafkaErrors {
 
     private static Row row(ErrorKind kind) {
         return switch (kind) {
-            case UNAVAILABLE -> Row.passing(Errors.NOT_CONTROLLER);
-            case THROTTLED -> Row.passing(Errors.THROTTLING_QUOTA_EXCEEDED);
-            case FENCED -> Row.passing(Errors.BROKER_NOT_AVAILABLE);
-            case INDETERMINATE -> Row.passing(Errors.REQUEST_TIMED_OUT);
-            case MISSING -> Row.passing(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-            case DENIED -> Row.passing(Errors.CLUSTER_AUTHORIZATION_FAILED);
+            case UNAVAILABLE -> Row.retriable(Errors.NOT_CONTROLLER);
+            case THROTTLED -> Row.retriable(Errors.THROTTLING_QUOTA_EXCEEDED);
+            case FENCED -> Row.retriable(Errors.BROKER_NOT_AVAILABLE);
+            case INDETERMINATE -> Row.retriable(Errors.REQUEST_TIMED_OUT);
+            case MISSING -> Row.retriable(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            case DENIED -> Row.retriable(Errors.CLUSTER_AUTHORIZATION_FAILED);
             case INVALID -> Row.lasting(Errors.INVALID_REQUEST, Errors.INVALID_REQUEST);
             case CORRUPT -> Row.lasting(Errors.KAFKA_STORAGE_ERROR, Errors.CORRUPT_MESSAGE);
             case INTERNAL -> Row.lasting(Errors.UNKNOWN_SERVER_ERROR, Errors.UNKNOWN_SERVER_ERROR);
@@ -108,7 +107,7 @@ public final class KafkaErrors {
         return row(kind).command();
     }
 
-    /** The code that the answer to a request of {@code api} carries, future wrappers taken off. */
+    /** The error code for a response of {@code api}, after removing future wrappers. */
     public static Errors codeOf(ApiKeys api, Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
         return cause instanceof FreshetException known ? row(known.kind()).of(api) : Errors.forException(cause);
@@ -135,7 +134,7 @@ public final class KafkaErrors {
         return exceptionOf(codeOf(error), error);
     }
 
-    /** The same for the answer to a request of {@code api}. */
+    /** The same for a response of {@code api}. */
     public static Throwable exceptionOf(ApiKeys api, Throwable error) {
         return exceptionOf(codeOf(api, error), error);
     }
@@ -150,7 +149,7 @@ public final class KafkaErrors {
         return cause;
     }
 
-    /** Code and message for answers with one error per item. The message of an unexpected failure is not shown to clients. */
+    /** The code and message for responses with one error per item. The message of an unexpected failure is hidden from clients. */
     public static ApiError apiErrorOf(Throwable error) {
         return ApiError.fromThrowable(exceptionOf(error));
     }

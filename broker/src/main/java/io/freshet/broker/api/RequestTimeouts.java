@@ -7,13 +7,13 @@ package io.freshet.broker.api;
  * not end it.
  */
 public final class RequestTimeouts {
-    /** No client gives up an answer sooner, whatever limit it names. */
-    public static final int LEAST_MS = 5_000;
+    /** Every client waits at least this long for a response, regardless of the timeout in its request. */
+    public static final int MIN_MS = 5_000;
 
     private RequestTimeouts() {}
 
-    /** How long to work on a request that names {@code askedMs}. */
-    public static int atLeast(int askedMs) {
-        return Math.max(LEAST_MS, askedMs);
+    /** How long to work on a request that names {@code requestedMs}. */
+    public static int atLeast(int requestedMs) {
+        return Math.max(MIN_MS, requestedMs);
     }
 }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.server.BrokerFeatures;
 
-/** The features that this version tells clients and peers of: Kafka's, and the level of its own metadata. */
+/** The features that this version advertises to clients and peers: Kafka's features and its own metadata level. */
 public final class SupportedFeatures {
     private SupportedFeatures() {}
 

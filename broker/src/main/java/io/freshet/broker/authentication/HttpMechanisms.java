@@ -5,14 +5,15 @@ import java.util.List;
 import org.apache.kafka.common.Endpoint;
 
 /** The SASL mechanisms of the Kafka listeners with which HTTP callers can authenticate. */
-public record HttpMechanisms(PasswordLogins passwords, BearerLogins bearers) {
+public record HttpMechanisms(PasswordAuthenticator passwords, BearerAuthenticator bearers) {
     /** For a node that serves no clients. */
     public static HttpMechanisms none() {
-        return new HttpMechanisms(PasswordLogins.none(), BearerLogins.none());
+        return new HttpMechanisms(PasswordAuthenticator.none(), BearerAuthenticator.none());
     }
 
     public static HttpMechanisms of(ListenerSecurities securities, List<Endpoint> listeners) {
-        return new HttpMechanisms(PasswordLogins.of(securities, listeners), BearerLogins.of(securities, listeners));
+        return new HttpMechanisms(
+                PasswordAuthenticator.of(securities, listeners), BearerAuthenticator.of(securities, listeners));
     }
 
     /** How long the response to a failed attempt is delayed. */

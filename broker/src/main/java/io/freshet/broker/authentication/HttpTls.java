@@ -27,12 +27,12 @@ public final class HttpTls {
 
     private final ListenerTls keys;
     private final Principals principals;
-    private final boolean asksForCertificates;
+    private final boolean requestsCertificates;
 
-    private HttpTls(ListenerTls keys, Principals principals, boolean asksForCertificates) {
+    private HttpTls(ListenerTls keys, Principals principals, boolean requestsCertificates) {
         this.keys = keys;
         this.principals = principals;
-        this.asksForCertificates = asksForCertificates;
+        this.requestsCertificates = requestsCertificates;
     }
 
     /**
@@ -52,7 +52,7 @@ public final class HttpTls {
                             + " listener.name.http.ssl.truststore.location to a file that contains the CA"
                             + " certificates.");
         }
-        // As with SASL_SSL, clients need a certificate only if the listener's own ssl.client.auth says so.
+        // As with SASL_SSL, clients need a certificate only if the listener's own ssl.client.auth requires one.
         return new HttpTls(node.tlsOf(NAME, SecurityProtocol.SASL_SSL), new Principals(values), asks);
     }
 
@@ -71,13 +71,13 @@ public final class HttpTls {
     }
 
     /** Whether users may log in by a certificate. */
-    public boolean asksForCertificates() {
-        return asksForCertificates;
+    public boolean requestsCertificates() {
+        return requestsCertificates;
     }
 
     /** Who has shown a certificate in {@code session}. */
     public Optional<KafkaPrincipal> user(InetAddress address, SSLSession session) {
-        return asksForCertificates
+        return requestsCertificates
                 ? Optional.of(principals.of(new SslAuthenticationContext(session, address, NAME)))
                         .filter(user -> !user.equals(KafkaPrincipal.ANONYMOUS))
                 : Optional.empty();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.authentication;
 
-import io.freshet.broker.authorization.Refusals;
+import io.freshet.broker.authorization.DenialLogLimiter;
 import io.freshet.common.runtime.Clock;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +31,12 @@ final class JwtCallbackHandler implements AuthenticateCallbackHandler {
 
     private final JwtValidator validator = new BrokerJwtValidator();
     private final String listener;
-    private final Refusals rejections;
+    private final DenialLogLimiter rejections;
     private final Consumer<String> log;
 
     JwtCallbackHandler(String listener, Clock clock, Consumer<String> log) {
         this.listener = listener;
-        this.rejections = new Refusals(clock);
+        this.rejections = new DenialLogLimiter(clock);
         this.log = log;
     }
 
@@ -64,7 +64,7 @@ final class JwtCallbackHandler implements AuthenticateCallbackHandler {
         } catch (JwtValidatorException e) {
             String reason = reason(e).replaceAll("\\p{Cntrl}", "?");
             rejections
-                    .tell("Rejected a token under the OAUTHBEARER settings of listener " + listener + ": "
+                    .logLine("Rejected a token under the OAUTHBEARER settings of listener " + listener + ": "
                             + reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)))
                     .ifPresent(log);
             callback.error("invalid_token", null, null);

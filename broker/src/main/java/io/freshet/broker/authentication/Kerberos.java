@@ -17,7 +17,9 @@ import org.apache.kafka.common.security.kerberos.KerberosName;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 import org.jspecify.annotations.Nullable;
 
-/** What logins by Kerberos need beside those of all SASL mechanisms. The JDK does the rest, with the key of the node's own principal. */
+/**
+ * The setup that Kerberos needs in addition to that of all SASL mechanisms. The JDK does the rest, using the key of the node's principal.
+ */
 final class Kerberos {
     private Kerberos() {}
 

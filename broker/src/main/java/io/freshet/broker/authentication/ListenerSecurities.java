@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The security of a node's Kafka listeners. */
 public final class ListenerSecurities implements AutoCloseable {
     private final Map<String, ListenerSecurity> byName = new HashMap<>();
-    private final List<SaslServers> logins = new ArrayList<>();
+    private final List<SaslServers> saslServers = new ArrayList<>();
 
     private ListenerSecurities() {}
 
@@ -51,7 +51,7 @@ public final class ListenerSecurities implements AutoCloseable {
         SaslServers sasl = null;
         if (hasSasl) {
             sasl = SaslServers.open(name, protocol, values, principals::of, users, clock);
-            logins.add(sasl);
+            saslServers.add(sasl);
         }
         byName.put(name, new SecuredListener(protocol, principals, tls, sasl));
     }
@@ -67,6 +67,6 @@ public final class ListenerSecurities implements AutoCloseable {
 
     @Override
     public void close() {
-        logins.forEach(SaslServers::close);
+        saslServers.forEach(SaslServers::close);
     }
 }

@@ -33,7 +33,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What one mechanism of a listener needs, and what it gets where the configuration says nothing. */
+/** The requirements of one SASL mechanism of a listener, and its defaults. */
 record MechanismSetup(ListenerName listener, String mechanism, Map<String, Object> values) {
     private static final String OAUTHBEARER = OAuthBearerLoginModule.OAUTHBEARER_MECHANISM;
 
@@ -75,7 +75,7 @@ record MechanismSetup(ListenerName listener, String mechanism, Map<String, Objec
         }
     }
 
-    /** The login module of mechanisms that need nothing said about it; empty if the operator has named one. */
+    /** The default login module for mechanisms that need no module options; empty if the operator has configured one. */
     Optional<Password> defaultModule() {
         if (hasModule()) {
             return Optional.empty();
@@ -145,7 +145,7 @@ record MechanismSetup(ListenerName listener, String mechanism, Map<String, Objec
         return ScramMechanism.isScram(mechanism);
     }
 
-    /** Whether the configuration says how this node logs in, or whom it lets in. */
+    /** Whether a JAAS configuration is set, which defines this node's credentials or the users that it accepts. */
     boolean hasModule() {
         return values.get(key(SaslConfigs.SASL_JAAS_CONFIG)) != null
                 || System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM) != null;

@@ -38,9 +38,9 @@ final class NativeKeys {
     private NativeKeys() {}
 
     /**
-     * Null if the JDK is to serve all clients; the log says why.
+     * Returns null, and logs the reason, if the JDK has to serve all clients.
      *
-     * @param jdk made of {@code values}
+     * @param jdk created from {@code values}
      */
     static @Nullable NativeTls of(String listener, SslEngineFactory jdk, Map<String, Object> values) {
         try {
@@ -70,7 +70,7 @@ final class NativeKeys {
     }
 
     private static void requireSameHandshake(SSLEngine jdk) throws GeneralSecurityException {
-        // BoringSSL would refuse clients whose keys are Ed25519 or P-521.
+        // BoringSSL would reject clients with Ed25519 or P-521 keys.
         require(!jdk.getNeedClientAuth() && !jdk.getWantClientAuth(), "the listener requests client certificates");
         require(List.of(jdk.getEnabledProtocols()).contains(NativeTls.PROTOCOL), "TLS 1.3 is not enabled");
         require(

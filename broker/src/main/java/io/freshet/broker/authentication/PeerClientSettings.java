@@ -28,10 +28,10 @@ public final class PeerClientSettings {
         node.tlsOf(listener).ifPresent(tls -> tls.configureClient(settings));
         settings.put(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, listener.protocol().name);
         settings.put(SaslConfigs.SASL_MECHANISM, listener.saslMechanism());
-        Object login = values.get(
+        Object authentication = values.get(
                 new MechanismSetup(name, listener.saslMechanism(), values).key(SaslConfigs.SASL_JAAS_CONFIG));
-        if (login != null) {
-            settings.put(SaslConfigs.SASL_JAAS_CONFIG, login);
+        if (authentication != null) {
+            settings.put(SaslConfigs.SASL_JAAS_CONFIG, authentication);
         }
         return settings;
     }

@@ -18,14 +18,14 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
-/** Connections from this node to others, secured as their listener asks, with the keys and the login of this node's configuration. */
+/** Connections from this node to others, secured as their listener requires, with the keys and credentials in this node's configuration. */
 public final class PeerConnections {
     private PeerConnections() {}
 
     /**
-     * Makes connections to {@code listener}; whoever takes them closes the maker.
+     * Returns a builder of connections to {@code listener}, which the caller must close.
      *
-     * @throws FreshetException INVALID if the configuration has no usable keys or login for it
+     * @throws FreshetException INVALID if the configuration has no usable keys or credentials for the listener
      */
     public static ChannelBuilder to(PeerListener listener, NodeSecurity node) {
         AbstractConfig config =

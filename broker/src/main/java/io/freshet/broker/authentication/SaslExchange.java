@@ -14,7 +14,7 @@ import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One login by one of Kafka's SASL servers. Used by one thread at a time. */
+/** One authentication exchange with one of Kafka's SASL servers. Used by one thread at a time. */
 final class SaslExchange implements Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(SaslExchange.class);
 
@@ -24,8 +24,8 @@ final class SaslExchange implements Exchange {
     private final Supplier<KafkaPrincipal> principal;
 
     /**
-     * @param maxReauthMs how long a login lasts; no limit if it is not above 0
-     * @param principal who has logged in, once the exchange is complete
+     * @param maxReauthMs the session lifetime; unlimited if not positive
+     * @param principal the authenticated principal, once the exchange is complete
      */
     SaslExchange(SaslServer server, Clock clock, long maxReauthMs, Supplier<KafkaPrincipal> principal) {
         this.server = server;
@@ -35,19 +35,19 @@ final class SaslExchange implements Exchange {
     }
 
     @Override
-    public Step answer(byte[] token) {
-        byte[] answer;
+    public Step evaluate(byte[] token) {
+        byte[] response;
         try {
-            answer = server.evaluateResponse(token);
+            response = server.evaluateResponse(token);
         } catch (SaslException e) {
-            // What went wrong may tell whether a user exists, so only the log gets to know it.
+            // The cause may reveal whether a user exists, so it is only logged.
             throw new SaslAuthenticationException(
                     "Authentication failed during authentication due to invalid credentials with SASL mechanism "
                             + server.getMechanismName(),
                     e);
         }
         return new Step(
-                answer == null ? new byte[0] : answer,
+                response == null ? new byte[0] : response,
                 server.isComplete() ? new Identity(principal.get(), lifetimeMs()) : null);
     }
 

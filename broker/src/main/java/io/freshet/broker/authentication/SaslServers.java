@@ -64,11 +64,11 @@ final class SaslServers implements SaslMechanisms, AutoCloseable {
     }
 
     /**
-     * Logs this node in to each mechanism of {@code sasl.enabled.mechanisms}, as Kafka does before it can serve one.
+     * Performs this node's JAAS login for each mechanism in {@code sasl.enabled.mechanisms}, as Kafka does before serving it.
      *
-     * @param values the configuration as the listener sees it
-     * @param names tells principals from what a login has shown
-     * @param users of SCRAM; null where there can be none
+     * @param values the listener's effective configuration
+     * @param names derives principals from authenticated identities
+     * @param users the SCRAM users; null where there can be none
      * @throws FreshetException INVALID if a mechanism is not served or lacks configuration
      */
     static SaslServers open(
@@ -119,7 +119,7 @@ final class SaslServers implements SaslMechanisms, AutoCloseable {
         return handler != null && !(handler instanceof OAuthBearerUnsecuredValidatorCallbackHandler);
     }
 
-    /** See {@link PasswordLogins#credential}. */
+    /** See {@link PasswordAuthenticator#credential}. */
     Optional<byte[]> credential(String mechanism, String user) {
         AuthenticateCallbackHandler handler = handlers.get(mechanism);
         if (handler instanceof PlainUsers plain) {
@@ -166,8 +166,8 @@ final class SaslServers implements SaslMechanisms, AutoCloseable {
         KafkaPrincipal principal = names.apply(new SaslAuthenticationContext(
                 server, protocol, peer.address(), peer.listenerName(), Optional.ofNullable(peer.tls())));
         boolean hasToken = ScramMechanism.isScram(server.getMechanismName())
-                && server.getNegotiatedProperty(ScramLoginModule.TOKEN_AUTH_CONFIG) instanceof String said
-                && Boolean.parseBoolean(said);
+                && server.getNegotiatedProperty(ScramLoginModule.TOKEN_AUTH_CONFIG) instanceof String reported
+                && Boolean.parseBoolean(reported);
         if (hasToken) {
             principal.tokenAuthenticated(true);
         }

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The users that log in by SCRAM, as the quorum has them; none until {@link #follow}. Safe for use by many threads. */
 public final class ScramUsers {
-    private final LoginTokens tokens;
+    private final DelegationTokens tokens;
     private volatile Supplier<ScramImage> image = () -> ScramImage.EMPTY;
 
-    public ScramUsers(LoginTokens tokens) {
+    public ScramUsers(DelegationTokens tokens) {
         this.tokens = tokens;
     }
 
-    /** Those who log in with a token that somebody has made for them. */
-    LoginTokens tokens() {
+    /** The delegation tokens that clients can authenticate with. */
+    DelegationTokens tokens() {
         return tokens;
     }
 
-    /** From now on {@code image} says who there is. */
+    /** Reads the users from {@code present} from now on. */
     public void follow(Supplier<ScramImage> present) {
         image = present;
     }

@@ -17,17 +17,17 @@ final class SecuredListener implements ListenerSecurity {
     private final SecurityProtocol protocol;
     private final Principals principals;
     private final @Nullable ListenerTls keys;
-    private final @Nullable SaslServers logins;
+    private final @Nullable SaslServers saslServers;
 
     SecuredListener(
             SecurityProtocol protocol,
             Principals principals,
             @Nullable ListenerTls keys,
-            @Nullable SaslServers logins) {
+            @Nullable SaslServers saslServers) {
         this.protocol = protocol;
         this.principals = principals;
         this.keys = keys;
-        this.logins = logins;
+        this.saslServers = saslServers;
     }
 
     @Override
@@ -47,7 +47,7 @@ final class SecuredListener implements ListenerSecurity {
 
     @Override
     public KafkaPrincipal identify(Peer peer) {
-        if (logins != null) {
+        if (saslServers != null) {
             return KafkaPrincipal.ANONYMOUS; // until the client has logged in
         }
         return principals.of(
@@ -57,7 +57,7 @@ final class SecuredListener implements ListenerSecurity {
     }
 
     @Override
-    public @Nullable SaslMechanisms logins() {
-        return logins;
+    public @Nullable SaslMechanisms saslMechanisms() {
+        return saslServers;
     }
 }

@@ -41,7 +41,7 @@ record TlsUse(
     /** The defects of {@code material}, each with a description. */
     Map<Defect, String> defects(TlsMaterial material, Instant now) throws GeneralSecurityException {
         Map<Defect, String> defects = new EnumMap<>(Defect.class);
-        boolean authenticates = isBetweenNodes && asksForCertificate(material.newServerEngine("", 0));
+        boolean authenticates = isBetweenNodes && requestsCertificate(material.newServerEngine("", 0));
         for (List<X509Certificate> chain : material.chains()) {
             X509Certificate own = chain.get(0);
             Instant start = own.getNotBefore().toInstant();
@@ -77,7 +77,7 @@ record TlsUse(
         return usages == null || usages.contains(usage) || usages.contains(ANY_USAGE);
     }
 
-    private static boolean asksForCertificate(SSLEngine server) {
+    private static boolean requestsCertificate(SSLEngine server) {
         return server.getNeedClientAuth() || server.getWantClientAuth();
     }
 
@@ -99,7 +99,7 @@ record TlsUse(
     static SSLSession connect(TlsMaterial client, TlsMaterial server, @Nullable String host) throws SSLException {
         Object verification = client.snapshot().values().get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
         SSLEngine accepting = server.newServerEngine("", 0);
-        if (asksForCertificate(accepting)) {
+        if (requestsCertificate(accepting)) {
             accepting.setNeedClientAuth(true); // otherwise a node would silently become anonymous
         }
         // Port -1 keeps the session out of the cache, so that a later handshake cannot resume it and skip the checks.

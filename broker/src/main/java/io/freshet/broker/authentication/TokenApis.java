@@ -2,12 +2,12 @@
 package io.freshet.broker.authentication;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.command.TokenCommandTypes;
-import io.freshet.metadata.command.TokenCommandTypes.Asked;
+import io.freshet.metadata.command.TokenCommandTypes.TokenRequest;
 import io.freshet.protocol.KafkaRequest;
 import java.util.List;
 import java.util.Optional;
@@ -36,17 +36,17 @@ import org.apache.kafka.security.DelegationTokenManager;
 
 /** Making, renewing, ending and listing delegation tokens. Who may do what to which token is asked here, as Kafka has it. */
 public final class TokenApis {
-    /** The first version whose answer names who asked. */
+    /** The first version whose response includes the requester. */
     private static final short NAMES_REQUESTER = 3;
 
     private final ClusterController controller;
-    private final LoginTokens tokens;
-    private final Rights rights;
+    private final DelegationTokens tokens;
+    private final Permissions permissions;
 
-    public TokenApis(ClusterController controller, LoginTokens tokens, Rights rights) {
+    public TokenApis(ClusterController controller, DelegationTokens tokens, Permissions permissions) {
         this.controller = controller;
         this.tokens = tokens;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     public void register(ApiRouter router) {
@@ -56,8 +56,8 @@ public final class TokenApis {
                 .register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, this::describe);
     }
 
-    /** A token is for somebody who has shown who they are, and not by a token. */
-    private static boolean mayAsk(KafkaRequest request) {
+    /** Token requests require a caller that has authenticated by some means other than a token. */
+    private static boolean mayRequest(KafkaRequest request) {
         return !request.principal().equals(KafkaPrincipal.ANONYMOUS)
                 && !request.principal().tokenAuthenticated();
     }
@@ -67,53 +67,56 @@ public final class TokenApis {
         KafkaPrincipal requester = request.principal();
         String name = body.ownerPrincipalName();
         if (body.ownerPrincipalType() == null) {
-            // A name without a type: the controller refuses all types but User.
+            // A name without a type: the controller rejects all types except User.
             body.setOwnerPrincipalType("");
         }
         KafkaPrincipal owner =
                 name == null || name.isEmpty() ? requester : new KafkaPrincipal(body.ownerPrincipalType(), name);
-        Errors refusal = !mayAsk(request)
+        Errors rejection = !mayRequest(request)
                 ? Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
                 : owner.equals(requester) || mayCreateFor(request, owner)
                         ? Errors.NONE
                         : Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
         short version = request.header().apiVersion();
-        if (refusal != Errors.NONE) {
-            request.respond(CreateDelegationTokenResponse.prepareResponse(version, 0, refusal, owner, requester));
+        if (rejection != Errors.NONE) {
+            request.respond(CreateDelegationTokenResponse.prepareResponse(version, 0, rejection, owner, requester));
             return;
         }
-        Replies.whenDone(
-                request, controller.submit(TokenCommandTypes.CREATE_TOKEN, new Asked<>(requester, "", body)), made -> {
-                    if (made.errorCode() == Errors.NONE.code()) {
-                        Audit.changed(request, "made the delegation token " + made.tokenId() + " for " + owner);
+        AsyncResponses.whenDone(
+                request,
+                controller.submit(TokenCommandTypes.CREATE_TOKEN, new TokenRequest<>(requester, "", body)),
+                created -> {
+                    if (created.errorCode() == Errors.NONE.code()) {
+                        AuditLog.changed(request, "made the delegation token " + created.tokenId() + " for " + owner);
                     }
-                    return new CreateDelegationTokenResponse(version < NAMES_REQUESTER ? withoutRequester(made) : made);
+                    return new CreateDelegationTokenResponse(
+                            version < NAMES_REQUESTER ? withoutRequester(created) : created);
                 });
     }
 
-    private static CreateDelegationTokenResponseData withoutRequester(CreateDelegationTokenResponseData made) {
-        return made.setTokenRequesterPrincipalType("").setTokenRequesterPrincipalName("");
+    private static CreateDelegationTokenResponseData withoutRequester(CreateDelegationTokenResponseData created) {
+        return created.setTokenRequesterPrincipalType("").setTokenRequesterPrincipalName("");
     }
 
     private boolean mayCreateFor(KafkaRequest request, KafkaPrincipal owner) {
-        return rights.allows(request, AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
+        return permissions.allows(request, AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
     }
 
     private void renew(KafkaRequest request) {
         RenewDelegationTokenRequestData body = ((RenewDelegationTokenRequest) request.body()).data();
-        if (!mayAsk(request)) {
+        if (!mayRequest(request)) {
             request.respond(new RenewDelegationTokenResponse(new RenewDelegationTokenResponseData()
                     .setErrorCode(Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code())
                     .setExpiryTimestampMs(DelegationTokenManager.ERROR_TIMESTAMP)));
             return;
         }
         String id = tokens.idOf(body.hmac());
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
-                controller.submit(TokenCommandTypes.RENEW_TOKEN, new Asked<>(request.principal(), id, body)),
+                controller.submit(TokenCommandTypes.RENEW_TOKEN, new TokenRequest<>(request.principal(), id, body)),
                 renewed -> {
                     if (renewed.errorCode() == Errors.NONE.code()) {
-                        Audit.changed(request, "renewed the delegation token " + id);
+                        AuditLog.changed(request, "renewed the delegation token " + id);
                     }
                     return new RenewDelegationTokenResponse(renewed);
                 });
@@ -121,19 +124,19 @@ public final class TokenApis {
 
     private void expire(KafkaRequest request) {
         ExpireDelegationTokenRequestData body = ((ExpireDelegationTokenRequest) request.body()).data();
-        if (!mayAsk(request)) {
+        if (!mayRequest(request)) {
             request.respond(new ExpireDelegationTokenResponse(new ExpireDelegationTokenResponseData()
                     .setErrorCode(Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code())
                     .setExpiryTimestampMs(DelegationTokenManager.ERROR_TIMESTAMP)));
             return;
         }
         String id = tokens.idOf(body.hmac());
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
-                controller.submit(TokenCommandTypes.EXPIRE_TOKEN, new Asked<>(request.principal(), id, body)),
+                controller.submit(TokenCommandTypes.EXPIRE_TOKEN, new TokenRequest<>(request.principal(), id, body)),
                 ended -> {
                     if (ended.errorCode() == Errors.NONE.code()) {
-                        Audit.changed(request, "changed the end of the delegation token " + id);
+                        AuditLog.changed(request, "changed the end of the delegation token " + id);
                     }
                     return new ExpireDelegationTokenResponse(ended);
                 });
@@ -142,12 +145,12 @@ public final class TokenApis {
     private void describe(KafkaRequest request) {
         DescribeDelegationTokenRequest body = (DescribeDelegationTokenRequest) request.body();
         short version = request.header().apiVersion();
-        Errors refusal = !mayAsk(request)
+        Errors rejection = !mayRequest(request)
                 ? Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
                 : tokens.isEnabled() ? Errors.NONE : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
         List<DelegationToken> found =
-                refusal != Errors.NONE || body.ownersListEmpty() ? List.of() : visible(request, body.data());
-        request.respond(new DescribeDelegationTokenResponse(version, 0, refusal, found));
+                rejection != Errors.NONE || body.ownersListEmpty() ? List.of() : visible(request, body.data());
+        request.respond(new DescribeDelegationTokenResponse(version, 0, rejection, found));
     }
 
     /** Their own, and those that the caller may see of others. */
@@ -160,7 +163,8 @@ public final class TokenApis {
                 request.principal(),
                 owners,
                 token,
-                id -> rights.shows(request, AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id),
-                owner -> rights.shows(request, AclOperation.DESCRIBE_TOKENS, ResourceType.USER, owner.toString())));
+                id -> permissions.shows(request, AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id),
+                owner ->
+                        permissions.shows(request, AclOperation.DESCRIBE_TOKENS, ResourceType.USER, owner.toString())));
     }
 }

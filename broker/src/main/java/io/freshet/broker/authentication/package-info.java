@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What protects the listeners and tells who their clients are, by Kafka's own TLS and SASL classes and under its keys. Made by the start,
- * then used by event loops and the threads of handshakes.
+ * Secures the listeners and authenticates their clients, using Kafka's TLS and SASL classes and configuration keys. Instances are created
+ * during startup, then used by event loops and handshake threads.
  */
 @NullMarked
 package io.freshet.broker.authentication;

@@ -2,9 +2,9 @@
 package io.freshet.broker.authorization;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
@@ -23,14 +23,14 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
-/** Lists and changes ACLs. A change is answered when it is committed and holds on this broker; others have it a moment later. */
+/** Lists and changes ACLs. A change returns once it is committed and applied on this broker; other brokers apply it shortly afterward. */
 public final class AclApis {
     private final MetadataNode metadata;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    public AclApis(MetadataNode metadata, Rights rights) {
+    public AclApis(MetadataNode metadata, Permissions permissions) {
         this.metadata = metadata;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     public void register(ApiRouter router) {
@@ -39,9 +39,9 @@ public final class AclApis {
         router.register(ApiKeys.DELETE_ACLS, withAuthorizer(this::delete));
     }
 
-    /** ACLs that nobody looks at must not seem to hold. */
+    /** Without an authorizer, ACLs must not appear to be enforced. */
     private RequestHandler withAuthorizer(RequestHandler handler) {
-        return rights != Rights.ALL
+        return permissions != Permissions.ALL
                 ? handler
                 : request -> {
                     throw new SecurityDisabledException(
@@ -62,10 +62,10 @@ public final class AclApis {
 
     private void create(KafkaRequest request) {
         CreateAclsRequest body = (CreateAclsRequest) request.body();
-        Replies.whenDone(request, metadata.controller().createAcls(body.data()), created -> {
+        AsyncResponses.whenDone(request, metadata.controller().createAcls(body.data()), created -> {
             for (int i = 0; i < created.results().size(); i++) {
                 if (created.results().get(i).errorCode() == Errors.NONE.code()) {
-                    Audit.changed(
+                    AuditLog.changed(
                             request,
                             "added the ACL "
                                     + CreateAclsRequest.aclBinding(
@@ -78,12 +78,12 @@ public final class AclApis {
 
     private void delete(KafkaRequest request) {
         DeleteAclsRequest body = (DeleteAclsRequest) request.body();
-        Replies.whenDone(request, metadata.controller().deleteAcls(body.data()), deleted -> {
+        AsyncResponses.whenDone(request, metadata.controller().deleteAcls(body.data()), deleted -> {
             deleted.filterResults().stream()
                     .flatMap(filter -> filter.matchingAcls().stream())
                     .map(DeleteAclsResponse::aclBinding)
                     .distinct()
-                    .forEach(acl -> Audit.changed(request, "deleted the ACL " + acl));
+                    .forEach(acl -> AuditLog.changed(request, "deleted the ACL " + acl));
             return new DeleteAclsResponse(deleted, request.header().apiVersion());
         });
     }

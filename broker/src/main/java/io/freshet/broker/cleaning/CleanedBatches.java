@@ -2,7 +2,7 @@
 package io.freshet.broker.cleaning;
 
 import io.freshet.broker.partition.CleanablePartition;
-import io.freshet.broker.partition.ManyHeaders;
+import io.freshet.broker.partition.HeaderCountGuard;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.storage.SegmentCheckpoint;
@@ -18,11 +18,11 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Rewrites blocks of batches so that only the {@link Survivors} are left. Batches keep their base and last offsets,
+ * Rewrites blocks of batches so that only the {@link RetainedRecords} are left. Batches keep their base and last offsets,
  * sequences and leader epochs; Kafka's library does it. Used by one thread at a time.
  */
 final class CleanedBatches implements BatchTransform {
-    private final Survivors survivors;
+    private final RetainedRecords survivors;
     private final int maxDecompressedBytes;
     private final CleaningMeters meters;
     private final BufferSupplier buffers = BufferSupplier.create();
@@ -30,17 +30,17 @@ final class CleanedBatches implements BatchTransform {
     private long endOffset;
     private long cleanedEndOffset;
 
-    CleanedBatches(Survivors survivors, int maxDecompressedBytes, CleaningMeters meters) {
+    CleanedBatches(RetainedRecords survivors, int maxDecompressedBytes, CleaningMeters meters) {
         this.survivors = survivors;
         this.maxDecompressedBytes = maxDecompressedBytes;
         this.meters = meters;
     }
 
     /**
-     * The next segment to be written covers these offsets.
+     * Sets the offset range of the next segment to be written.
      *
-     * @param newCleanedEndOffset what its trailer says of the whole partition; 0 to leave that as it is. Only the last segment of
-     *     a pass may say it: once it is committed, all former ones are.
+     * @param newCleanedEndOffset the partition's cleaned end offset to store in the trailer, or 0 to leave it unchanged. Only the last
+     *     segment of a pass may set it, because its commit implies that all earlier ones are committed.
      */
     void begin(long newStartOffset, long newEndOffset, long newCleanedEndOffset) {
         startOffset = newStartOffset;
@@ -56,7 +56,7 @@ final class CleanedBatches implements BatchTransform {
         try {
             // One batch at a time: Kafka's filter skips the remaining batches when its output outgrows the buffer.
             for (MutableRecordBatch batch : records.batches()) {
-                if (ManyHeaders.in(batch)) {
+                if (HeaderCountGuard.in(batch)) {
                     filterPacked(batch, out);
                 } else {
                     MemoryRecords one = MemoryRecords.readableRecords(batches.slice(position, batch.sizeInBytes()));
@@ -74,10 +74,10 @@ final class CleanedBatches implements BatchTransform {
     private void filterPacked(MutableRecordBatch batch, ByteBufferOutputStream out) {
         long maxBytes = Math.min(
                 LogConfig.DEFAULT_MAX_DECOMPRESSED_MESSAGE_BYTES,
-                (long) maxDecompressedBytes + ManyHeaders.PACKING_BYTES);
+                (long) maxDecompressedBytes + HeaderCountGuard.PACKING_BYTES);
         for (MutableRecordBatch left :
-                filter(ManyHeaders.pack(batch), (int) maxBytes).batches()) {
-            out.write(ManyHeaders.unpack(left).buffer());
+                filter(HeaderCountGuard.pack(batch), (int) maxBytes).batches()) {
+            out.write(HeaderCountGuard.unpack(left).buffer());
         }
     }
 

@@ -12,7 +12,7 @@ final class CleaningMeters {
     final Counter recordsRemoved;
     final Counter bytesRead;
     final Counter bytesRemoved;
-    final Counter refused;
+    final Counter rejected;
     final Counter failures;
     private volatile double maxDirtyRatio;
     private volatile int quarantined;
@@ -23,7 +23,7 @@ final class CleaningMeters {
         recordsRemoved = meters.counter("freshet.cleaning.records.removed");
         bytesRead = meters.counter("freshet.cleaning.bytes.read");
         bytesRemoved = meters.counter("freshet.cleaning.bytes.removed");
-        refused = meters.counter("freshet.cleaning.refused");
+        rejected = meters.counter("freshet.cleaning.refused");
         failures = meters.counter("freshet.cleaning.failures");
         Gauge.builder("freshet.cleaning.dirty.ratio", this, all -> all.maxDirtyRatio)
                 .strongReference(true)
@@ -33,7 +33,7 @@ final class CleaningMeters {
                 .register(meters);
     }
 
-    /** What a look at all partitions found: the greatest share of dirty bytes, and how many cannot be cleaned. */
+    /** Records the result of a scan of all partitions: the maximum dirty ratio and the number of uncleanable partitions. */
     void looked(double newMaxDirtyRatio, int newQuarantined) {
         maxDirtyRatio = newMaxDirtyRatio;
         quarantined = newQuarantined;

@@ -16,10 +16,10 @@ import org.apache.kafka.storage.internals.log.CleanedTransactionMetadata;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * One cleaning of one partition: learns the last offset of each key in the dirty segments, then rewrites all segments from the
- * log start to there, oldest first, group by group. A group is in force when the quorum has swapped it in. A pass that is
- * refused or fails ends at once: what it has replaced stands, and as the cleaned end offset has not moved, the next pass
- * compares the same keys again. Oldest first matters: a tombstone may only go when the values before it have gone.
+ * One cleaning pass over a partition. It finds the last offset of each key in the dirty segments, then rewrites all segments from the log
+ * start to that point in groups, oldest first. A group takes effect when the quorum commits its replacement. A rejected or failed pass ends
+ * immediately. Its committed replacements remain, and the next pass compares the same keys again because the cleaned end offset is
+ * unchanged. The order matters: a tombstone may be removed only after the values that precede it.
  */
 final class CleaningPass {
     private static final long MAX_GROUP_BYTES = 256L << 20;
@@ -94,7 +94,7 @@ final class CleaningPass {
         return transactions(fromOffset, toOffset)
                 .thenComposeAsync(
                         transactions -> {
-                            Survivors survivors = new Survivors(
+                            RetainedRecords survivors = new RetainedRecords(
                                     nowMs,
                                     topic.deleteRetentionMs,
                                     keys.map(),
@@ -118,7 +118,7 @@ final class CleaningPass {
                 .thenComposeAsync(
                         isReplaced -> {
                             if (!isReplaced) {
-                                meters.refused.increment();
+                                meters.rejected.increment();
                                 return CompletableFuture.completedFuture(Optional.empty());
                             }
                             partition.segmentsReplaced(groupEnd);

@@ -123,7 +123,7 @@ final class CleaningPolicy {
         return new CleanableRange(firstDirty, endOffset, cleanBytes, dirtyBytes, isForced, isWorthIt);
     }
 
-    /** Without a base timestamp, which a cleaned batch may have lost, the greatest one has to do. */
+    /** Falls back to the maximum timestamp, because a cleaned batch may have lost its base timestamp. */
     private static long oldestMs(StreamSegment segment) {
         long oldestMs = segment.minTimestampMs() >= 0 ? segment.minTimestampMs() : segment.maxTimestampMs();
         return oldestMs >= 0 ? oldestMs : Long.MAX_VALUE;

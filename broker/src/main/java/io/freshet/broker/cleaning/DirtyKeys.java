@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.cleaning;
 
-import io.freshet.broker.partition.ManyHeaders;
+import io.freshet.broker.partition.HeaderCountGuard;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.StreamSegment;
@@ -83,7 +83,7 @@ final class DirtyKeys implements StreamRewriter.Visitor {
             transactions.onControlBatchRead(batch);
         } else if (!transactions.onBatchRead(batch)) {
             try (CloseableIterator<Record> records =
-                    ManyHeaders.withoutExcess(batch).streamingIterator(buffers)) {
+                    HeaderCountGuard.withoutExcess(batch).streamingIterator(buffers)) {
                 while (records.hasNext()) {
                     Record next = records.next();
                     if (next.hasKey() && next.offset() >= firstDirtyOffset) {

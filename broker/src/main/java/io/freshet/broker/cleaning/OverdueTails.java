@@ -9,10 +9,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Finds compacted partitions whose youngest records must not wait for the next upload by age or size: only records in objects
- * can be cleaned, and {@code segment.ms} or {@code max.compaction.lag.ms} say that these should be by now. On Kafka their
- * segment would have been closed. An upload takes the records of all partitions, so it is asked for once in a pause at most.
- * Belongs to the cleaner's round.
+ * Finds compacted partitions whose newest records cannot wait for the next upload triggered by age or size. Only records in objects can be
+ * cleaned, and {@code segment.ms} or {@code max.compaction.lag.ms} requires these to be cleanable by now; Kafka would have rolled their
+ * segment. An upload includes all partitions, so it is requested at most once per interval. Confined to the cleaner's round.
  */
 final class OverdueTails {
     private record Tail(long startOffset, long sinceNanos) {}
@@ -30,7 +29,7 @@ final class OverdueTails {
     }
 
     /** Notes one partition; looks come about {@code pauseMs} apart, so its records may be that much older than the last look. */
-    void look(CleanablePartition partition, LogConfig topic, long nowNanos, long pauseMs) {
+    void check(CleanablePartition partition, LogConfig topic, long nowNanos, long pauseMs) {
         long startOffset = partition.committedEndOffset();
         if (startOffset >= partition.highWatermark()) {
             return;

@@ -14,17 +14,17 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.config.ServerConfigs;
 
 /**
- * Who may do everything, whatever the ACLs say, and who may do what no ACL speaks of.
+ * The users that bypass ACLs, and the access to resources without ACLs.
  *
  * @param superUsers principals such as {@code User:admin}
- * @param isOpenWithoutAcls whether a resource that has no ACL is for everybody
+ * @param isOpenWithoutAcls whether all users may access a resource that has no ACL
  */
 public record AuthorizerSettings(Set<String> superUsers, boolean isOpenWithoutAcls) {
     private static final String CLASS = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
     private static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
     private static final String OPEN_WITHOUT_ACLS = StandardAuthorizer.ALLOW_EVERYONE_IF_NO_ACL_IS_FOUND_CONFIG;
 
-    /** Kafka has no definition of them: its authorizer reads them by itself. */
+    /** Kafka does not define these keys; its authorizer reads them directly. */
     static final Set<String> KEYS = Set.of(SUPER_USERS, OPEN_WITHOUT_ACLS);
 
     /** Empty if {@code values} name no authorizer: then everybody may do everything. */
@@ -73,8 +73,8 @@ public record AuthorizerSettings(Set<String> superUsers, boolean isOpenWithoutAc
     }
 
     /**
-     * Controllers know no ACLs before they have agreed on a leader, and let in nobody but super users until then. On a listener
-     * without authentication the others are nobody in particular.
+     * Controllers have no ACLs until they have elected a leader, and allow only super users until then. On a listener without
+     * authentication, the other nodes are anonymous.
      */
     void checkNodes(QuorumSettings quorum) {
         boolean hasPeers = quorum.isController() && quorum.bootstrapServers().size() > 1;

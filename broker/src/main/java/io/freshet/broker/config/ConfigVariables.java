@@ -12,10 +12,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/**
- * Puts in the values that the configuration names instead of saying them, as in <code>${file:/etc/secrets:password}</code>, by Kafka's
- * config providers.
- */
+/** Resolves configuration variables, such as <code>${file:/etc/secrets:password}</code>, with Kafka's config providers. */
 public final class ConfigVariables {
     private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
 
@@ -32,11 +29,11 @@ public final class ConfigVariables {
             return values;
         }
         List<String> providers = List.of(names.split("\\s*,\\s*"));
-        Map<String, String> asked = new HashMap<>(values);
-        asked.put(PROVIDERS, String.join(",", providers)); // Kafka takes spaces for a part of the names
+        Map<String, String> requested = new HashMap<>(values);
+        requested.put(PROVIDERS, String.join(",", providers)); // Kafka takes spaces for a part of the names
         Map<String, String> resolved = new HashMap<>();
         try {
-            new AbstractConfig(new ConfigDef(), asked, false)
+            new AbstractConfig(new ConfigDef(), requested, false)
                     .originals()
                     .forEach((key, value) -> resolved.put(key, value.toString()));
         } catch (KafkaException e) {

@@ -56,8 +56,9 @@ public final class FreshetKeys {
     private static final long MIB = 1L << 20;
 
     /** Definitions with defaults, limits and documentation; the reference in docs/ is generated from them. */
-    public static final ConfigDef CONFIG_DEF = BalanceSettings.addTo(WalKeys.addTo(HttpTokenSettings.addTo(InstalledFeatures.nodeKeys())))
-.define(
+    public static final ConfigDef CONFIG_DEF = BalanceSettings.addTo(
+                    WalKeys.addTo(HttpTokenSettings.addTo(InstalledFeatures.nodeKeys())))
+            .define(
                     STORAGE_URI,
                     STRING,
                     "",
@@ -302,7 +303,8 @@ public final class FreshetKeys {
 
     /** The topic configurations of all features, by name. */
     public static final Map<String, ConfigDef.ConfigKey> FEATURE_TOPIC_KEYS = InstalledFeatures.TOPIC_KEYS.stream()
-        .flatMap(keys -> keys.definition().configKeys().values().stream()).collect(Collectors.toUnmodifiableMap(key -> key.name, key -> key));
+            .flatMap(keys -> keys.definition().configKeys().values().stream())
+            .collect(Collectors.toUnmodifiableMap(key -> key.name, key -> key));
 
     private FreshetKeys() {}
 }

@@ -28,7 +28,7 @@ final class KeyCheck {
     private static final Pattern OF_LISTENER = Pattern.compile(
             "listener\\.name\\.([^.]+)\\.(?:(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.)?(.+)");
 
-    /** Whoever writes such a key means this server. */
+    /** A key with one of these prefixes is intended for this server. */
     private static final List<String> OWN_PREFIXES = List.of(
             "storage.", "cache.", "wal.", "http.", "balance.", "cost.", "freshet.", "table.", "metadata.mirror");
 
@@ -62,7 +62,7 @@ final class KeyCheck {
             "super.users",
             "unclean.");
 
-    private static final int LEAST_SLIPS = 2;
+    private static final int MIN_EDITS = 2;
     private static final int LETTERS_PER_SLIP = 4;
 
     private KeyCheck() {}
@@ -70,8 +70,8 @@ final class KeyCheck {
     /**
      * Checks the keys of {@code values}.
      *
-     * @return what to tell the user of keys that are taken and have no effect
-     * @throws FreshetException INVALID, with the nearest key where there is one
+     * @return messages for the user about keys that are accepted but have no effect
+     * @throws FreshetException INVALID, suggesting the closest key if there is one
      */
     static List<String> check(Map<String, String> values, Set<String> known) {
         List<String> complaints = new ArrayList<>();
@@ -188,10 +188,10 @@ final class KeyCheck {
 
     /** The candidate that {@code word} is most like, if few letters differ or it lacks nothing but the first part. */
     static Optional<String> nearest(String word, Collection<String> candidates) {
-        int mostSlips = Math.max(LEAST_SLIPS, word.length() / LETTERS_PER_SLIP);
+        int maxEdits = Math.max(MIN_EDITS, word.length() / LETTERS_PER_SLIP);
         return candidates.stream()
                 .filter(candidate ->
-                        candidate.endsWith("." + word) || EditDistance.between(word, candidate) <= mostSlips)
+                        candidate.endsWith("." + word) || EditDistance.between(word, candidate) <= maxEdits)
                 .min(Comparator.<String>comparingInt(candidate -> EditDistance.between(word, candidate))
                         .thenComparing(Comparator.naturalOrder()));
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds what is wrong with an address before Kafka's parser does, and says it of the one address. */
+/** Validates addresses before Kafka's parser does, so that the error identifies the invalid address. */
 final class ListenerCheck {
     private static final Pattern LISTENER = Pattern.compile("([^:/,;]+)://([^/,;]*):([0-9]+)");
     private static final Pattern ADDRESS = Pattern.compile("(.*):([0-9]+)");

@@ -6,15 +6,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defaults of the memory budgets in a process whose direct memory is too small for the usual ones. What is configured stays as
- * it is. A quarter of the direct memory is the network's, for requests that are read or not answered; the rest of what is not
- * given out here is for transfers to and from the object store.
+ * Default memory budgets for a process with too little direct memory for the usual defaults. Configured values are unchanged. A quarter of
+ * the direct memory is reserved for requests that are being read or await a response. Other memory not assigned here is for object store
+ * transfers.
  */
 final class MemoryDefaults {
     /** From here on the usual defaults fit. */
     private static final long ENOUGH_BYTES = 2L << 30;
 
-    private static final long LEAST_BYTES = 128L << 20;
+    private static final long MIN_BYTES = 128L << 20;
 
     /** More than a WAL file has besides its capacity. */
     private static final long WAL_OVERHEAD_BYTES = 1 << 20;
@@ -36,7 +36,7 @@ final class MemoryDefaults {
             all.putIfAbsent("table.writer.process", "false");
         }
         if (directMemoryBytes < ENOUGH_BYTES && !all.containsKey(FreshetKeys.CACHE_TAIL_BYTES)) {
-            long bytes = Math.max(directMemoryBytes, LEAST_BYTES);
+            long bytes = Math.max(directMemoryBytes, MIN_BYTES);
             long upload = number(all, FreshetKeys.STORAGE_UPLOAD_BYTES, bytes / 32);
             long wal = number(all, FreshetKeys.WAL_CAPACITY_BYTES, Math.max(bytes / 8, 2 * upload));
             long s3Wal = number(all, WalKeys.WAL_S3_CAPACITY_BYTES, Math.max(bytes * 3 / 32, upload));
@@ -70,7 +70,7 @@ final class MemoryDefaults {
         if (directMemoryBytes >= ENOUGH_BYTES) {
             return configured;
         }
-        long bytes = Math.max(directMemoryBytes, LEAST_BYTES);
+        long bytes = Math.max(directMemoryBytes, MIN_BYTES);
         Map<String, String> all = new TreeMap<>(configured);
         boolean isTailGiven = configured.containsKey(FreshetKeys.CACHE_TAIL_BYTES)
                 || configured.containsKey(FreshetKeys.WAL_CAPACITY_BYTES)

@@ -19,18 +19,18 @@ import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.raft.QuorumConfig;
 
 /**
- * A node's part in the metadata quorum.
+ * A node's role in the metadata quorum.
  *
  * @param isBroker whether it serves clients
- * @param isController whether it votes, or may be given a vote
+ * @param isController whether it is a voter or may become one
  * @param listenerName the controllers' listener through which this node reaches them, as in the voter set
- * @param listeners controller listeners to bind; none if this node is not a controller, or its controller listener has port 0:
- *     then it is a quorum of one for good
- * @param advertised the same as other nodes are told
+ * @param listeners controller listeners to bind; none if this node is not a controller, or if its controller listener has port 0, which
+ *     makes it a permanent single-node quorum
+ * @param advertised the same listeners as advertised to other nodes
  * @param advertisedHost where other nodes reach this controller on {@code listenerName}
  * @param advertisedPort likewise
  * @param bootstrapServers {@code host:port} of controllers to ask for the leader
- * @param firstVoters those that {@code controller.quorum.voters} names, as in files of Kafka 3; none if it is not set
+ * @param firstVoters the voters in {@code controller.quorum.voters}, as in Kafka 3 configurations; none if it is not set
  * @param logOverrides {@code controller.quorum.*} and {@code metadata.*} keys of the configuration
  */
 public record QuorumSettings(
@@ -87,7 +87,7 @@ public record QuorumSettings(
         Optional<Endpoint> own = controllers.stream()
                 .filter(endpoint -> endpoint.listener().equals(names.get(0)))
                 .findFirst();
-        Optional<Endpoint> told = own.map(bound -> told(bound, advertised));
+        Optional<Endpoint> advertisedEndpoint = own.map(bound -> advertisedEndpoint(bound, advertised));
         boolean isBound = own.isPresent() && own.get().port() != 0;
         if (isController && !isBound && !isBroker) {
             throw invalid(
@@ -101,26 +101,26 @@ public record QuorumSettings(
                 isBound ? controllers : List.of(),
                 isBound
                         ? controllers.stream()
-                                .map(bound -> told(bound, advertised))
+                                .map(bound -> advertisedEndpoint(bound, advertised))
                                 .toList()
                         : List.of(),
-                isBound ? told.map(Endpoint::host).orElse("") : DEFAULT_HOST,
-                isBound ? told.map(Endpoint::port).orElse(DEFAULT_PORT) : DEFAULT_PORT,
+                isBound ? advertisedEndpoint.map(Endpoint::host).orElse("") : DEFAULT_HOST,
+                isBound ? advertisedEndpoint.map(Endpoint::port).orElse(DEFAULT_PORT) : DEFAULT_PORT,
                 servers,
                 voters,
                 overrides(kafka));
     }
 
-    private static Endpoint told(Endpoint bound, List<Endpoint> advertised) {
-        Endpoint told = advertised.stream()
+    private static Endpoint advertisedEndpoint(Endpoint bound, List<Endpoint> advertised) {
+        Endpoint advertisedEndpoint = advertised.stream()
                 .filter(one -> one.listener().equals(bound.listener()))
                 .findFirst()
                 .orElse(bound);
         return new Endpoint(
-                told.listener(),
-                told.securityProtocol(),
-                told.host() == null ? "" : routable(told.host()),
-                told.port());
+                advertisedEndpoint.listener(),
+                advertisedEndpoint.securityProtocol(),
+                advertisedEndpoint.host() == null ? "" : routable(advertisedEndpoint.host()),
+                advertisedEndpoint.port());
     }
 
     private static Set<String> roles(KafkaSettings kafka) {

@@ -4,7 +4,7 @@ package io.freshet.broker.config;
 import io.freshet.broker.InstalledFeatures;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.protocol.KafkaServerConfig;
 import java.net.InetAddress;
@@ -44,7 +44,7 @@ public final class ServerConfig {
 
     private static final Pattern HTTP_SCHEME = Pattern.compile("^https?://", Pattern.CASE_INSENSITIVE);
 
-    private static final long LEAST_TAKEOVER_GRACE_MS = 600_000;
+    private static final long MIN_TAKEOVER_GRACE_MS = 600_000;
 
     /** A hundred years. */
     private static final long NEVER_MS = Duration.ofDays(36_525).toMillis();
@@ -56,7 +56,7 @@ public final class ServerConfig {
     private final String httpListener;
     private final String registryListener;
     private final Optional<AuthorizerSettings> authorizer;
-    
+
     private final List<String> notes;
     private final RenewableValues renewable;
     private final Map<String, Integer> secondPorts;
@@ -100,8 +100,8 @@ public final class ServerConfig {
         checkRegistryListener();
         this.authorizer = AuthorizerSettings.of(values);
         InstalledFeatures.ALL.forEach(feature -> all.addAll(feature.validate(kafka)));
-authorizer.ifPresent(settings -> settings.checkNodes(quorum));
-        all.addAll(FileNotes.of(kafka, values));
+        authorizer.ifPresent(settings -> settings.checkNodes(quorum));
+        all.addAll(ConfigWarnings.of(kafka, values));
         this.notes = List.copyOf(all);
     }
 
@@ -160,7 +160,7 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
 
     /** Reads {@code file}, for a server in this process; {@code overrides} win over it. */
     public static ServerConfig load(Path file, Map<String, String> overrides) {
-        Map<String, String> values = new TreeMap<>(SavedText.readProperties(file));
+        Map<String, String> values = new TreeMap<>(TextFiles.readProperties(file));
         values.putAll(overrides);
         return forThisProcess(values);
     }
@@ -186,13 +186,13 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
                             + " from the configuration.");
         }
         long graceMs = kafka.getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
-        if (graceMs < LEAST_TAKEOVER_GRACE_MS) {
+        if (graceMs < MIN_TAKEOVER_GRACE_MS) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     FreshetKeys.STORAGE_ORPHAN_GRACE_MS + "=" + graceMs
                             + " is too short to recover the WALs of other brokers, which " + configured
                             + " enables. Increase it to at least "
-                            + LEAST_TAKEOVER_GRACE_MS + ".");
+                            + MIN_TAKEOVER_GRACE_MS + ".");
         }
     }
 
@@ -260,14 +260,12 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
         return authorizer;
     }
 
-
-
     /** Settings that were taken and have no effect, or another one than in Kafka; a sentence each. */
     List<String> notes() {
         return notes;
     }
 
-    /** What the file and the overrides said, as text. */
+    /** The unparsed values from the file and the overrides. */
     public Map<String, String> values() {
         return values;
     }
@@ -305,7 +303,7 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
                 : Path.of(configured);
     }
 
-    /** Where the block WAL of another broker lies, if this one is to look for it. */
+    /** The path of another broker's block WAL, if this broker is configured to look for it. */
     public Optional<Path> walPathOf(int brokerId) {
         String configured = kafka.getString(WalKeys.WAL_TAKEOVER_PATH);
         return configured.isEmpty()
@@ -334,7 +332,7 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
         return configured.isEmpty() ? dataDirectory().resolve("objects").toUri().toString() : configured;
     }
 
-    /** Whether the object store is a folder within the data directory. */
+    /** Whether the object store is a directory inside the data directory. */
     public boolean isStoreInDataDirectory() {
         return storageUri().startsWith(dataDirectory().toUri().toString());
     }
@@ -406,7 +404,7 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
     }
 
     /**
-     * The endpoints to tell clients, given the ports that were really bound.
+     * The endpoints to advertise to clients, given the ports that were actually bound.
      *
      * @param boundPorts listener name to port
      */
@@ -425,8 +423,11 @@ authorizer.ifPresent(settings -> settings.checkNodes(quorum));
     /** Where other nodes reach each controller listener that this node binds. */
     public List<Endpoint> advertisedControllerListeners() {
         return quorum.advertised().stream()
-                .map(told -> new Endpoint(
-                        told.listener(), told.securityProtocol(), advertisedHost(told.host()), told.port()))
+                .map(reported -> new Endpoint(
+                        reported.listener(),
+                        reported.securityProtocol(),
+                        advertisedHost(reported.host()),
+                        reported.port()))
                 .toList();
     }
 

@@ -23,7 +23,7 @@ public final class TopicDefaults {
 
     private static final Map<String, ConfigDef.ConfigKey> TOPIC_KEYS =
             LogConfig.configDefCopy().configKeys();
-    private static final String FOR_EVER = "-1";
+    private static final String FOREVER = "-1";
 
     private TopicDefaults() {}
 
@@ -31,16 +31,16 @@ public final class TopicDefaults {
         Map<String, List<ConfigSynonym>> all = new HashMap<>(ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
         all.computeIfPresent(
                 TopicConfig.RETENTION_MS_CONFIG,
-                (name, kafkas) -> kafkas.stream().map(TopicDefaults::orForEver).toList());
+                (name, kafkas) -> kafkas.stream().map(TopicDefaults::orForever).toList());
         return Map.copyOf(all);
     }
 
     /** Any negative time keeps records for ever, in every unit; topics know -1 only. */
-    private static ConfigSynonym orForEver(ConfigSynonym synonym) {
+    private static ConfigSynonym orForever(ConfigSynonym synonym) {
         Function<String, String> converter = synonym.converter();
         return new ConfigSynonym(synonym.name(), value -> {
             String milliseconds = converter.apply(value);
-            return milliseconds.trim().startsWith("-") ? FOR_EVER : milliseconds;
+            return milliseconds.trim().startsWith("-") ? FOREVER : milliseconds;
         });
     }
 

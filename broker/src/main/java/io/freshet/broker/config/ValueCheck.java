@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Checks each value by itself, so that all that cannot be are named at once, with the usual slips explained. */
+/** Validates each value separately, so that all invalid values are reported together, with explanations of common mistakes. */
 final class ValueCheck {
     private static final Pattern WITH_UNIT = Pattern.compile("[0-9][0-9_.]* *[a-zA-Z]+");
 

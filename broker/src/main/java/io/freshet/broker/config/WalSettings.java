@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The WAL lanes that the configuration asks for.
+ * The configured WAL lanes.
  *
- * @param lanes their names, without repetition
- * @param defaultLane the one of topics that name none; one of {@code lanes}
- * @param blockCapacityBytes size of the block lane
- * @param s3CapacityBytes bytes that the S3 WAL may hold. The WALs that are run fit into the tail cache together
+ * @param lanes their names, without duplicates
+ * @param defaultLane the lane of topics that specify none; one of {@code lanes}
+ * @param blockCapacityBytes size of the block WAL
+ * @param s3CapacityBytes capacity of the S3 WAL. The enabled WALs together fit into the tail cache
  * @param expressCapacityBytes the same for the express WAL
- * @param givenUp words of block WALs that the operator gives up
+ * @param discarded the block WALs that the operator discards, as {@code <id>:<generation>}
  */
 public record WalSettings(
         List<String> lanes,
@@ -25,7 +25,7 @@ public record WalSettings(
         long s3CapacityBytes,
         long expressCapacityBytes,
         WalUris uris,
-        Set<String> givenUp) {
+        Set<String> discarded) {
     private static final long MIN_CAPACITY_BYTES = 8L << 20;
 
     /** Fails with INVALID if the default lane is not run, the stores are unsuitable, or the lanes do not fit into the tail cache. */
@@ -112,17 +112,17 @@ public record WalSettings(
         long room = tailCacheBytes - blockWalBytes;
         Claim s3 = Claim.upTo(s3CapacityBytes, opensS3);
         Claim express = Claim.upTo(expressCapacityBytes, runs(WalKeys.EXPRESS));
-        long least = s3.minBytes + express.minBytes;
-        if (room < least) {
+        long min = s3.minBytes + express.minBytes;
+        if (room < min) {
             String others = express.minBytes == 0 ? "the S3 WAL" : "the other WALs";
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The existing block WAL can hold " + blockWalBytes + " bytes, but "
                             + FreshetKeys.CACHE_TAIL_BYTES
                             + "=" + tailCacheBytes + " is too small for that"
-                            + (least > 0 ? " plus " + least + " bytes for " + others : "")
+                            + (min > 0 ? " plus " + min + " bytes for " + others : "")
                             + ". Increase it to at least "
-                            + (blockWalBytes + least)
+                            + (blockWalBytes + min)
                             + ". If you have not set it, increase -XX:MaxDirectMemorySize or the memory limit"
                             + " instead; its default follows them");
         }
@@ -133,7 +133,7 @@ public record WalSettings(
                 s3.share(room, express),
                 express.share(room, s3),
                 uris,
-                givenUp);
+                discarded);
     }
 
     /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.controller;
 
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.List;
@@ -24,50 +24,49 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 /** DescribeCluster on a controller listener: the quorum's voters and their leader, as the leader knows them. */
 public final class ControllersHandler implements RequestHandler {
     private final String clusterId;
-    private final LeaderForward leader;
-    private final Rights rights;
+    private final LeaderForwarder leader;
+    private final Permissions permissions;
 
-    public ControllersHandler(String clusterId, LeaderForward leader, Rights rights) {
+    public ControllersHandler(String clusterId, LeaderForwarder leader, Permissions permissions) {
         this.clusterId = clusterId;
         this.leader = leader;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         DescribeClusterRequestData body = ((DescribeClusterRequest) request.body()).data();
-        EndpointType asked = EndpointType.fromId(body.endpointType());
-        if (asked == EndpointType.UNKNOWN) {
+        EndpointType requested = EndpointType.fromId(body.endpointType());
+        if (requested == EndpointType.UNKNOWN) {
             throw new UnsupportedEndpointTypeException("Unsupported endpoint type " + (int) body.endpointType());
         }
-        if (asked != EndpointType.CONTROLLER) {
+        if (requested != EndpointType.CONTROLLER) {
             throw new MismatchedEndpointTypeException(
                     "The request was sent to an endpoint of type CONTROLLER, but we wanted" + " an endpoint of type "
-                            + asked);
+                            + requested);
         }
-        Replies.whenDone(request, describe(), quorum -> answer(quorum, request, body));
+        AsyncResponses.whenDone(request, describe(), quorum -> response(quorum, request, body));
     }
 
     private CompletableFuture<DescribeQuorumResponseData> describe() {
-        DescribeQuorumRequestData question = new DescribeQuorumRequestData()
+        DescribeQuorumRequestData request = new DescribeQuorumRequestData()
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
                         .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
                         .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
-        return leader.ask(
-                        question, ApiKeys.DESCRIBE_QUORUM.latestVersion(), new DescribeQuorumRequest.Builder(question))
+        return leader.send(request, ApiKeys.DESCRIBE_QUORUM.latestVersion(), new DescribeQuorumRequest.Builder(request))
                 .thenApply(response -> (DescribeQuorumResponseData) response.data());
     }
 
-    private DescribeClusterResponse answer(
+    private DescribeClusterResponse response(
             DescribeQuorumResponseData quorum, KafkaRequest request, DescribeClusterRequestData body) {
-        DescribeClusterResponseData answer = new DescribeClusterResponseData()
+        DescribeClusterResponseData response = new DescribeClusterResponseData()
                 .setEndpointType(EndpointType.CONTROLLER.id())
                 .setClusterId(clusterId)
                 .setControllerId(-1);
         for (DescribeQuorumResponseData.Node node : quorum.nodes()) {
             node.listeners().stream()
                     .filter(listener -> listener.name().equals(request.listenerName()))
-                    .forEach(listener -> answer.brokers()
+                    .forEach(listener -> response.brokers()
                             .add(new DescribeClusterBroker()
                                     .setBrokerId(node.nodeId())
                                     .setHost(listener.host())
@@ -76,11 +75,11 @@ public final class ControllersHandler implements RequestHandler {
         quorum.topics()
                 .forEach(topic -> topic.partitions().stream()
                         .filter(partition ->
-                                partition.errorCode() == 0 && answer.brokers().find(partition.leaderId()) != null)
-                        .forEach(partition -> answer.setControllerId(partition.leaderId())));
+                                partition.errorCode() == 0 && response.brokers().find(partition.leaderId()) != null)
+                        .forEach(partition -> response.setControllerId(partition.leaderId())));
         if (body.includeClusterAuthorizedOperations()) {
-            answer.setClusterAuthorizedOperations(rights.clusterOperations(request));
+            response.setClusterAuthorizedOperations(permissions.clusterOperations(request));
         }
-        return new DescribeClusterResponse(answer);
+        return new DescribeClusterResponse(response);
     }
 }

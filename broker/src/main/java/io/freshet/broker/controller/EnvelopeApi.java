@@ -2,7 +2,7 @@
 package io.freshet.broker.controller;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.protocol.KafkaRequest;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +14,13 @@ import org.apache.kafka.common.requests.EnvelopeRequest;
 import org.apache.kafka.common.requests.EnvelopeResponse;
 
 /**
- * Takes metadata commands of other nodes out of their envelopes; those of Kafka's own brokers, which hold a client's request,
- * are refused by whoever reads the command. Safe for use by many threads.
+ * Unwraps the metadata commands of other nodes from envelopes. Envelopes from Kafka's own brokers contain a client request and are rejected
+ * when the command is decoded. Thread-safe.
  */
 public final class EnvelopeApi {
     private final BiFunction<KafkaRequest, ByteBuffer, CompletableFuture<ByteBuffer>> commands;
 
-    /** @param commands answers a command's bytes, which stay valid until its future completes; never blocks */
+    /** @param commands handles an encoded command, whose bytes stay valid until the future completes; never blocks */
     public EnvelopeApi(Function<ByteBuffer, CompletableFuture<ByteBuffer>> commands) {
         this((request, command) -> commands.apply(command));
     }
@@ -32,14 +32,14 @@ public final class EnvelopeApi {
 
     /** Adds ENVELOPE to the router of a controller listener. */
     public void register(ApiRouter router) {
-        router.register(ApiKeys.ENVELOPE, this::answer);
+        router.register(ApiKeys.ENVELOPE, this::handle);
     }
 
-    private void answer(KafkaRequest request) {
+    private void handle(KafkaRequest request) {
         EnvelopeRequest envelope = (EnvelopeRequest) request.body();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 commands.apply(request, envelope.requestData()),
-                answer -> new EnvelopeResponse(answer, Errors.NONE));
+                response -> new EnvelopeResponse(response, Errors.NONE));
     }
 }

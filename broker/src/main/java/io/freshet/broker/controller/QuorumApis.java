@@ -2,18 +2,18 @@
 package io.freshet.broker.controller;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.protocol.KafkaRequest;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** What operators ask of the quorum, on any node: the leader answers. Safe for use by many threads. */
+/** The quorum's admin APIs. Any node accepts the requests, and the leader handles them. Thread-safe. */
 public final class QuorumApis {
-    private final LeaderForward leader;
+    private final LeaderForwarder leader;
 
-    public QuorumApis(LeaderForward leader) {
+    public QuorumApis(LeaderForwarder leader) {
         this.leader = leader;
     }
 
@@ -26,13 +26,15 @@ public final class QuorumApis {
 
     private void forward(KafkaRequest request) {
         ApiMessage body = request.body().data();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
-                leader.ask(body, request.header().apiVersion(), new Copy(request.body())),
+                leader.send(body, request.header().apiVersion(), new Copy(request.body())),
                 Function.identity());
     }
 
-    /** The same request for another node, in the same version: an answer in a newer one may hold what this client cannot be told. */
+    /**
+     * Copies a request for forwarding. It keeps the version, because a newer response may contain data that cannot be sent to this client.
+     */
     private static final class Copy extends AbstractRequest.Builder<AbstractRequest> {
         private final AbstractRequest original;
 

@@ -2,7 +2,7 @@
 package io.freshet.broker.controller;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.protocol.KafkaRequest;
 import java.util.Set;
@@ -30,14 +30,14 @@ public final class RaftApis {
 
     /** Adds all of Raft's APIs to the router of a controller listener. */
     public void register(ApiRouter router) {
-        APIS.forEach(api -> router.register(api, this::answer));
+        APIS.forEach(api -> router.register(api, this::handle));
     }
 
-    private void answer(KafkaRequest request) {
-        Replies.whenDone(
+    private void handle(KafkaRequest request) {
+        AsyncResponses.whenDone(
                 request,
-                node.answerPeer(request.body().data(), request.header().apiVersion(), request.listenerName())
-                        .thenApply(RaftAnswers::inMemory),
+                node.handlePeerRequest(request.body().data(), request.header().apiVersion(), request.listenerName())
+                        .thenApply(RaftResponses::inMemory),
                 Function.identity());
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What controllers answer: Raft's requests of their peers on the controller listener, and questions about the quorum.
- * Called on event loops; never blocks.
+ * The controller APIs: Raft requests from peers on the controller listener, and queries about the quorum. Called on event loops; never
+ * blocks.
  */
 @NullMarked
 package io.freshet.broker.controller;

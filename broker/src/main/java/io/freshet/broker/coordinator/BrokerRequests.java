@@ -6,7 +6,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** Sends a request to another broker. Completes with its answer, errors inside; fails if there was none. Does not block. */
+/** Sends a request to another broker. Completes with the response, which may contain errors, or fails if none arrives. Does not block. */
 @FunctionalInterface
 public interface BrokerRequests {
     CompletableFuture<AbstractResponse> send(Node to, AbstractRequest.Builder<? extends AbstractRequest> request);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.EnumMap;
@@ -29,8 +29,8 @@ import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /**
- * Names the broker that coordinates a group, a transactional id or a share partition: the leader of its partition of the coordinator's topic. Who
- * asks before that topic exists makes it, and is told to ask again.
+ * Finds the coordinator of a group, transactional id or share partition: the leader of the key's partition in the coordinator's topic. If
+ * that topic does not exist, the request triggers its creation and the client has to retry.
  */
 public final class FindCoordinatorHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_KEY_LIST = 4;
@@ -38,7 +38,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
 
     private final Map<CoordinatorType, Keys> served;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
     /**
      * Where the state of one kind of keys is.
@@ -48,10 +48,10 @@ public final class FindCoordinatorHandler implements RequestHandler {
      */
     public record Keys(String topic, ToIntFunction<String> partitionOf, Runnable createTopic) {}
 
-    public FindCoordinatorHandler(Map<CoordinatorType, Keys> served, MetadataCache cache, Rights rights) {
+    public FindCoordinatorHandler(Map<CoordinatorType, Keys> served, MetadataCache cache, Permissions permissions) {
         this.served = new EnumMap<>(served);
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -65,14 +65,14 @@ public final class FindCoordinatorHandler implements RequestHandler {
                     .toList();
             request.respond(new FindCoordinatorResponse(new FindCoordinatorResponseData().setCoordinators(found)));
         } else {
-            answerOne(request, find(request, body.keyType(), body.key(), listener));
+            findOne(request, find(request, body.keyType(), body.key(), listener));
         }
     }
 
-    private static void answerOne(KafkaRequest request, Coordinator found) {
+    private static void findOne(KafkaRequest request, Coordinator found) {
         Errors error = Errors.forCode(found.errorCode());
         if (error != Errors.NONE) {
-            Replies.fail(request, error.exception(found.errorMessage()));
+            AsyncResponses.fail(request, error.exception(found.errorMessage()));
             return;
         }
         request.respond(new FindCoordinatorResponse(new FindCoordinatorResponseData()
@@ -85,19 +85,19 @@ public final class FindCoordinatorHandler implements RequestHandler {
 
     private Coordinator find(KafkaRequest request, byte keyType, String key, ListenerName listener) {
         CoordinatorType type = typeOf(keyType);
-        Errors refusal = refusal(request, type, key);
-        if (refusal != Errors.NONE) {
-            return refused(key, refusal, refusal.message());
+        Errors rejection = rejection(request, type, key);
+        if (rejection != Errors.NONE) {
+            return rejected(key, rejection, rejection.message());
         }
         if (type == CoordinatorType.SHARE && request.header().apiVersion() < FIRST_VERSION_WITH_SHARE) {
-            return refused(
+            return rejected(
                     key,
                     Errors.INVALID_REQUEST,
                     "Finding a share coordinator requires FindCoordinator version 6 or later");
         }
         Keys keys = served.get(type);
         if (keys == null) {
-            return refused(key, Errors.UNSUPPORTED_VERSION, "This broker does not support coordinator type " + type);
+            return rejected(key, Errors.UNSUPPORTED_VERSION, "This broker does not support coordinator type " + type);
         }
         try {
             if (type == CoordinatorType.SHARE) {
@@ -105,23 +105,23 @@ public final class FindCoordinatorHandler implements RequestHandler {
             }
             return find(keys, key, listener);
         } catch (IllegalArgumentException e) {
-            return refused(
+            return rejected(
                     key, Errors.INVALID_REQUEST, "A share partition key must have the format GROUP:TOPIC_ID:PARTITION");
         }
     }
 
-    private Errors refusal(KafkaRequest request, CoordinatorType type, String key) {
+    private Errors rejection(KafkaRequest request, CoordinatorType type, String key) {
         return switch (type) {
             case GROUP ->
-                rights.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, key)
+                permissions.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, key)
                         ? Errors.NONE
                         : Errors.GROUP_AUTHORIZATION_FAILED;
             case TRANSACTION ->
-                rights.allows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
+                permissions.allows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
                         ? Errors.NONE
                         : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
             case SHARE ->
-                rights.allowsCluster(request, AclOperation.CLUSTER_ACTION)
+                permissions.allowsCluster(request, AclOperation.CLUSTER_ACTION)
                         ? Errors.NONE
                         : Errors.CLUSTER_AUTHORIZATION_FAILED;
         };
@@ -165,10 +165,10 @@ public final class FindCoordinatorHandler implements RequestHandler {
     }
 
     private static Coordinator notAvailable(String key) {
-        return refused(key, Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_NOT_AVAILABLE.message());
+        return rejected(key, Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_NOT_AVAILABLE.message());
     }
 
-    private static Coordinator refused(String key, Errors error, String message) {
+    private static Coordinator rejected(String key, Errors error, String message) {
         Node none = Node.noNode();
         return new Coordinator()
                 .setKey(key)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Replies;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Scheduler.Cancellable;
@@ -125,9 +125,9 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
             if (isConfirmed) {
                 request.respond(response);
             } else if (topic == null) {
-                Replies.fail(request, Errors.NOT_LEADER_OR_FOLLOWER.exception());
+                AsyncResponses.fail(request, Errors.NOT_LEADER_OR_FOLLOWER.exception());
             } else {
-                Replies.fail(
+                AsyncResponses.fail(
                         request,
                         errorFor(request.header().apiKey())
                                 .exception(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
-import io.freshet.broker.partition.ManyHeaders;
+import io.freshet.broker.partition.HeaderCountGuard;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replays a partition of a coordinator's topic, from its start to its high watermark, into a coordinator that was just
- * elected for it. Reads do not block; records are replayed on the executor that the constructor was given. A read that fails is made
- * again for as long as this broker leads the partition: Kafka's coordinator would give it up until the next election.
+ * Replays a partition of a coordinator's topic, from its start to its high watermark, into the newly elected coordinator. Reads do not
+ * block; records are replayed on the executor passed to the constructor. A failed read is retried while this broker leads the partition,
+ * because Kafka's coordinator would abandon the partition until the next election.
  *
- * <p>A load whose term is over stops and never completes. Kafka's coordinator would take its result for that of the next term's load:
- * after a failure it would serve nothing, and after a success it would serve a state that is half loaded.
+ * <p>A load whose term has ended stops and never completes. Kafka's coordinator would mistake its result for that of the next term's load:
+ * it would serve nothing after a failure, and partially loaded state after a success.
  *
  * @param <T> the coordinator's records
  */
@@ -45,7 +45,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
     private static final Backoff BACKOFF = new Backoff(100, 5_000);
 
-    private final Elections elections;
+    private final CoordinatorElections elections;
     private final Executor executor;
     private final Scheduler scheduler;
     private final Time time;
@@ -53,7 +53,11 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
     private volatile boolean closed;
 
     public LogCoordinatorLoader(
-            Elections elections, Deserializer<T> records, Executor executor, Scheduler scheduler, Time time) {
+            CoordinatorElections elections,
+            Deserializer<T> records,
+            Executor executor,
+            Scheduler scheduler,
+            Time time) {
         this.elections = elections;
         this.records = records;
         this.executor = executor;
@@ -75,7 +79,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
     /** One partition's replay; each step is run by one thread at a time and ordered by the reads' futures. */
     private final class Load {
-        private final Term term;
+        private final CoordinatorTerm term;
         private final PartitionLog log;
         private final CoordinatorPlayback<T> coordinator;
         private final long startMs;
@@ -86,7 +90,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         private long recordCount;
         private long sizeBytes;
 
-        Load(Term term, CoordinatorPlayback<T> coordinator, long startMs) {
+        Load(CoordinatorTerm term, CoordinatorPlayback<T> coordinator, long startMs) {
             this.term = term;
             this.log = term.log();
             this.coordinator = coordinator;
@@ -123,7 +127,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             scheduler.schedule(pauseMs, () -> run(() -> next(offset)));
         }
 
-        /** On the executor; whatever it throws, and its refusal when it has stopped, ends the load. */
+        /** Runs the task on the executor. An exception from the task, or its rejection by a stopped executor, ends the load. */
         private void run(Runnable task) {
             try {
                 executor.execute(() -> {
@@ -179,7 +183,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 sizeBytes += bytes.sizeBytes();
                 for (MutableRecordBatch batch :
                         MemoryRecords.readableRecords(bytes.view()).batches()) {
-                    replay(ManyHeaders.withoutExcess(batch));
+                    replay(HeaderCountGuard.withoutExcess(batch));
                     nextOffset = batch.nextOffset();
                 }
             }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLogs;
@@ -31,14 +31,14 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
- * Writes a coordinator's records to the partition that holds its state. An append is given its offsets at once, and the
- * coordinator goes on with them; it answers its clients only when the high watermark has passed them.
+ * Writes a coordinator's records to its state partition. An append returns its offsets immediately and the coordinator proceeds, but it
+ * responds to clients only after the high watermark has passed those offsets.
  *
  * <p>While the partition may not be served, appends are rejected and the high watermark is not reported. A write that becomes durable
  * during that time completes when the lease is renewed or extended, or times out.
  *
- * <p>Called by the coordinator's threads, for one partition by one thread at a time. Listeners are kept in a concurrent map,
- * keyed by partition and listener.
+ * <p>Called by the coordinator's threads, one at a time per partition. Listeners are kept in a concurrent map, keyed by partition and
+ * listener.
  */
 public final class LogPartitionWriter implements PartitionWriter {
     private final PartitionLogs partitions;
@@ -48,8 +48,8 @@ public final class LogPartitionWriter implements PartitionWriter {
     private final Map<ListenerKey, Registration> registrations = new ConcurrentHashMap<>();
 
     /**
-     * @param transactions asked before the first record of a transaction is written
-     * @param onFailed told when a partition will never make its last appends durable
+     * @param transactions consulted before the first record of a transaction is written
+     * @param onFailed called when a partition's last appends will never become durable
      */
     public LogPartitionWriter(
             PartitionLogs partitions,
@@ -94,7 +94,7 @@ public final class LogPartitionWriter implements PartitionWriter {
                 .append(
                         MemoryRecords.readableRecords(copy),
                         SharedBytes.unpooled(copy),
-                        new AppendTerms(AppendOrigin.COORDINATOR, guard, transactionVersion))
+                        new AppendParams(AppendOrigin.COORDINATOR, guard, transactionVersion))
                 .endOffset();
     }
 
@@ -194,7 +194,7 @@ public final class LogPartitionWriter implements PartitionWriter {
             try {
                 listener.onHighWatermarkUpdated(partition, durableOffset);
             } catch (NotCoordinatorException closed) {
-                // The broker stops, and its coordinator has gone before the log: nobody waits for these records.
+                // During shutdown the coordinator stops before the log, so nothing waits for these records.
             }
         }
 

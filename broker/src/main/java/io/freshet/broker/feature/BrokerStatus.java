@@ -16,8 +16,13 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
  * @param problems why this broker is not ready, and its warnings
  * @param failoverWarning present if the default WAL of some brokers cannot fail over
  */
-public record BrokerStatus(String bootstrap, Supplier<List<String>> problems, Supplier<List<StoreStatus>> expressStores, Supplier<List<ConnectedClient>> clients,
-   Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum, Supplier<Optional<String>> failoverWarning) {
+public record BrokerStatus(
+        String bootstrap,
+        Supplier<List<String>> problems,
+        Supplier<List<StoreStatus>> expressStores,
+        Supplier<List<ConnectedClient>> clients,
+        Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum,
+        Supplier<Optional<String>> failoverWarning) {
     /** What to do about a WAL that cannot fail over. */
     public static final String FAILOVER_ADVICE =
             "For automatic failover, use the S3 WAL (wal.lanes=s3, wal.lane=s3) or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";

@@ -2,7 +2,7 @@
 package io.freshet.broker.feature;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.fetch.FetchRouter;
@@ -11,8 +11,8 @@ import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.partition.RecordPolicies;
+import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.produce.WriteRouter;
 import io.freshet.broker.quota.ClientQuotas;
@@ -95,16 +95,16 @@ public record FeatureContext(
     /**
      * Where a feature serves requests.
      *
-     * @param rights the authorizer, for handlers of Kafka APIs
+     * @param permissions the authorizer, for handlers of Kafka APIs
      * @param registry the routes of the schema registry, on all listeners that have them
-     * @param questions requests from other brokers
+     * @param peerRequests requests from other brokers
      */
     public record Endpoints(
             ApiRouter kafka,
-            Rights rights,
+            Permissions permissions,
             HttpRoutes http,
             RegistryRoutes registry,
-            QuestionRouter questions,
+            PeerRequestRouter peerRequests,
             ClientQuotas quotas) {}
 
     /**

@@ -22,6 +22,9 @@ public final class SharedServices {
     }
 
     public <T> T get(Class<T> type) {
-        return find(type).orElseThrow(() -> new FreshetException(ErrorKind.INTERNAL, "No feature has provided " + type.getName() + "; list its feature before those that use it"));
+        return find(type)
+                .orElseThrow(() -> new FreshetException(
+                        ErrorKind.INTERNAL,
+                        "No feature has provided " + type.getName() + "; list its feature before those that use it"));
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.fetch;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.IsolationLevels;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fetch.PendingFetch.FetchLimits;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.broker.partition.LedPartitions;
@@ -37,33 +37,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves Fetch to consumers. Tail data is answered on the calling thread; a fetch that finds too little waits as a listener
- * of its partitions and is answered on the thread that advances a high watermark. Safe for use by many threads.
+ * Handles consumers' Fetch requests. Tail data is returned on the calling thread. A fetch that finds too little data waits as a listener of
+ * its partitions and completes on the thread that advances a high watermark. Thread-safe.
  */
 public final class FetchHandler implements RequestHandler {
     /** Kafka's default of {@code fetch.max.bytes}. */
     public static final int DEFAULT_MAX_BYTES = 57_671_680;
 
-    /** A fetch that finds nothing is answered after this time at the latest: its client may ask for weeks, or be gone. */
+    /** The maximum wait of an empty fetch. Its client may request a wait of weeks, or may have disconnected. */
     static final int MAX_WAIT_MS = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchHandler.class);
 
     private final LedPartitions<PartitionQueries> partitions;
-    private final Rights rights;
+    private final Permissions permissions;
     private final FetchManager sessions;
     private final Scheduler scheduler;
     private final int maxBytes;
     private final LeaderHints leaderHints;
     private final Counter sentBytes;
     private final AtomicInteger waiting;
-    private final Function<WantedPartition, LocalSource> local;
+    private final Function<RequestedPartition, LocalSource> local;
     private volatile FetchRouter router = FetchRouter.LOCAL;
 
     /**
      * @param sessions the fetch sessions of this broker; see {@link FetchSessions}
-     * @param scheduler ends waits
-     * @param maxBytes the most that one answer holds ({@code fetch.max.bytes}), but for one batch that is larger
+     * @param scheduler expires waiting fetches
+     * @param maxBytes the maximum response size ({@code fetch.max.bytes}), unless a single batch is larger
      */
     public FetchHandler(
             LedPartitions<PartitionQueries> partitions,
@@ -71,9 +71,9 @@ public final class FetchHandler implements RequestHandler {
             Scheduler scheduler,
             int maxBytes,
             MeterRegistry meters,
-            Rights rights) {
+            Permissions permissions) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
         this.sessions = sessions;
         this.scheduler = scheduler;
         this.maxBytes = maxBytes;
@@ -99,24 +99,24 @@ public final class FetchHandler implements RequestHandler {
             boolean isReadCommitted =
                     IsolationLevels.isReadCommitted(body.data().isolationLevel());
             context.foreachPartition(
-                    (id, data) -> wanted.add(new PartitionFetch(new WantedPartition(id, data, isReadCommitted))));
+                    (id, data) -> wanted.add(new PartitionFetch(new RequestedPartition(id, data, isReadCommitted))));
             // There are no followers, but who claims to be one needs a broker's right, as on Kafka.
             Predicate<String> isReadable = body.isFromFollower()
-                    ? topic -> rights.allows(
+                    ? topic -> permissions.allows(
                             request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
-                    : rights.topics(request, AclOperation.READ);
+                    : permissions.topics(request, AclOperation.READ);
             FetchRouter routing = body.isFromFollower() ? FetchRouter.LOCAL : router;
-            Function<WantedPartition, FetchSource> sources = partition -> routing.open(request, partition, local);
+            Function<RequestedPartition, FetchSource> sources = partition -> routing.open(request, partition, local);
             wanted.forEach(partition -> partition.open(isReadable, sources));
         } catch (RuntimeException e) {
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
             return;
         }
-        int mostBytes = Math.min(body.maxBytes(), maxBytes);
+        int limitBytes = Math.min(body.maxBytes(), maxBytes);
         int waitMs = Math.min(body.maxWait(), MAX_WAIT_MS);
-        FetchLimits limits = new FetchLimits(Math.min(body.minBytes(), mostBytes), mostBytes, waitMs);
+        FetchLimits limits = new FetchLimits(Math.min(body.minBytes(), limitBytes), limitBytes, waitMs);
         waiting.incrementAndGet();
-        new PendingFetch(wanted, local, limits, scheduler, fetch -> answer(request, context, fetch)).start();
+        new PendingFetch(wanted, local, limits, scheduler, fetch -> respond(request, context, fetch)).start();
     }
 
     private FetchContext contextOf(FetchRequest body) {
@@ -137,14 +137,14 @@ public final class FetchHandler implements RequestHandler {
         }
     }
 
-    private void answer(KafkaRequest request, FetchContext context, PendingFetch fetch) {
+    private void respond(KafkaRequest request, FetchContext context, PendingFetch fetch) {
         waiting.decrementAndGet();
         FetchResponse response;
         try {
             response = responseOf(request, context, fetch);
         } catch (RuntimeException e) {
             fetch.partitions().forEach(PartitionFetch::release);
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
             return;
         }
         if (response.error() == Errors.NONE) {
@@ -158,15 +158,15 @@ public final class FetchHandler implements RequestHandler {
     }
 
     private FetchResponse responseOf(KafkaRequest request, FetchContext context, PendingFetch fetch) {
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> answers = new LinkedHashMap<>();
+        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> responses = new LinkedHashMap<>();
         Map<Integer, Node> leaders = new LinkedHashMap<>();
         for (PartitionFetch partition : fetch.partitions()) {
-            FetchResponseData.PartitionData answer = partition.answer();
+            FetchResponseData.PartitionData response = partition.response();
             if (request.header().apiVersion() >= 16 && LeaderHints.isWanted(partition.error())) {
-                leaderHints.add(partition.id().topicPartition(), request.listenerName(), answer, leaders);
+                leaderHints.add(partition.id().topicPartition(), request.listenerName(), response, leaders);
             }
-            answers.put(partition.id(), answer);
+            responses.put(partition.id(), response);
         }
-        return context.updateAndGenerateResponseData(answers, List.copyOf(leaders.values()));
+        return context.updateAndGenerateResponseData(responses, List.copyOf(leaders.values()));
     }
 }

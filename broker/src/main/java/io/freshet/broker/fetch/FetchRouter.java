@@ -12,7 +12,7 @@ public interface FetchRouter {
     /**
      * Called once per request and partition. An exception becomes the partition's error.
      *
-     * @param local opens a partition that this broker leads, or throws the Kafka exception that says why it cannot
+     * @param local opens a partition that this broker leads, or throws the corresponding Kafka exception
      */
-    FetchSource open(KafkaRequest request, WantedPartition wanted, Function<WantedPartition, LocalSource> local);
+    FetchSource open(KafkaRequest request, RequestedPartition wanted, Function<RequestedPartition, LocalSource> local);
 }

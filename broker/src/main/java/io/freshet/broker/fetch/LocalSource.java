@@ -26,7 +26,7 @@ public final class LocalSource implements FetchSource {
     /** Created before the first read of a read_committed fetch that returns records. */
     private @Nullable AbortedLookup lookup;
 
-    LocalSource(LedPartitions<PartitionQueries> partitions, WantedPartition wanted) {
+    LocalSource(LedPartitions<PartitionQueries> partitions, RequestedPartition wanted) {
         FetchRequest.PartitionData fetch = wanted.fetch();
         this.log = partitions.require(wanted.id().topicPartition(), wanted.id().topicId(), fetch.currentLeaderEpoch);
         this.isReadCommitted = wanted.isReadCommitted();

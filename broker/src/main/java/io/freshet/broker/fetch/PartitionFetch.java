@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * or the one read of that pass.
  */
 final class PartitionFetch {
-    private final WantedPartition wanted;
+    private final RequestedPartition wanted;
     private final List<SharedBytes> slices = new ArrayList<>();
     private @Nullable FetchSource source;
     private Errors error = Errors.NONE;
@@ -35,13 +35,13 @@ final class PartitionFetch {
     private int lateBytes;
     private boolean isFull;
 
-    PartitionFetch(WantedPartition wanted) {
+    PartitionFetch(RequestedPartition wanted) {
         this.wanted = wanted;
         this.nextOffset = wanted.fetch().fetchOffset;
     }
 
     /** Finds the partition and checks the request against it. A failed check becomes this partition's error. */
-    void open(Predicate<String> isReadable, Function<WantedPartition, FetchSource> sources) {
+    void open(Predicate<String> isReadable, Function<RequestedPartition, FetchSource> sources) {
         if (id().topic() == null) {
             error = Errors.UNKNOWN_TOPIC_ID;
         } else if (!isReadable.test(id().topic())) {
@@ -51,7 +51,7 @@ final class PartitionFetch {
         }
     }
 
-    private void open(Function<WantedPartition, ? extends FetchSource> sources) {
+    private void open(Function<RequestedPartition, ? extends FetchSource> sources) {
         try {
             source = sources.apply(wanted);
             error = source.error();
@@ -62,7 +62,7 @@ final class PartitionFetch {
     }
 
     /** Checks a local partition again, because it may have moved during a wait. Records that were read stay in the response. */
-    void reopen(Function<WantedPartition, LocalSource> local) {
+    void reopen(Function<RequestedPartition, LocalSource> local) {
         if (source instanceof LocalSource && !isDecided() && sizeBytes == 0) {
             open(local);
         }
@@ -150,7 +150,7 @@ final class PartitionFetch {
         }
     }
 
-    /** {@link #take} for a read that was not answered at once: what it gave was not in memory. */
+    /** Like {@link #take}, for a read that did not complete immediately because its data was not in memory. */
     void takeLate(@Nullable StreamRead read, @Nullable Throwable failure, boolean minOneBatch) {
         int before = sizeBytes;
         take(read, failure, minOneBatch);
@@ -175,8 +175,8 @@ final class PartitionFetch {
         }
     }
 
-    /** Looks up the aborted transactions of what was read; complete when {@link #answer} may be called. */
-    CompletableFuture<Void> prepareAnswer() {
+    /** Looks up the aborted transactions of what was read; complete when {@link #response} may be called. */
+    CompletableFuture<Void> prepareResponse() {
         if (!wanted.isReadCommitted() || sizeBytes == 0) {
             return CompletableFuture.completedFuture(null);
         }
@@ -204,12 +204,12 @@ final class PartitionFetch {
                 .setFirstOffset(transaction.firstOffset());
     }
 
-    /** The answer; the slices now belong to it. */
-    FetchResponseData.PartitionData answer() {
+    /** Returns the response, which takes ownership of the slices. */
+    FetchResponseData.PartitionData response() {
         if (error != Errors.NONE || source == null) {
             return FetchResponse.partitionResponse(id().partition(), error);
         }
-        FetchResponseData.PartitionData answer = new FetchResponseData.PartitionData()
+        FetchResponseData.PartitionData response = new FetchResponseData.PartitionData()
                 .setPartitionIndex(id().partition())
                 .setLastStableOffset(source.lastStableOffset())
                 .setHighWatermark(source.highWatermark())
@@ -219,11 +219,11 @@ final class PartitionFetch {
                 .setRecords(slices.isEmpty() ? MemoryRecords.EMPTY : new SlicedRecords(slices));
         EpochEnd divergence = source.divergingEpoch();
         if (divergence != null) {
-            answer.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
+            response.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
                     .setEpoch(divergence.leaderEpoch())
                     .setEndOffset(divergence.endOffset()));
         }
-        return answer;
+        return response;
     }
 
     /** Counts the response in the partition's traffic. */

@@ -13,16 +13,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fetch from its first read to its answer. It proceeds in passes that read what each partition has in addition; between
- * passes it holds no thread. A pass is run by whoever signals first (the request itself, an advance of a high watermark, the
- * time limit); signals during a pass make one more pass. That makes the thread of the pass the single writer.
+ * A fetch in progress. It runs in passes that read each partition's new data, and holds no thread between passes. The first thread to
+ * signal (for the request itself, a high watermark advance or the timeout) runs the pass, and signals during a pass trigger one more. The
+ * thread that runs the pass is therefore the single writer.
  */
 final class PendingFetch implements FetchSource.Listener {
     /** How much longer an empty fetch waits for records that exist but are still being loaded from another broker. */
     static final int MAX_LOAD_WAIT_MS = 1_000;
 
     private final List<PartitionFetch> partitions;
-    private final Function<WantedPartition, LocalSource> local;
+    private final Function<RequestedPartition, LocalSource> local;
     private final FetchLimits limits;
     private final Scheduler scheduler;
     private final Consumer<PendingFetch> whenReady;
@@ -32,17 +32,17 @@ final class PendingFetch implements FetchSource.Listener {
     private int bytesBeforePass;
     private boolean isWaiting;
     private Scheduler.@Nullable Cancellable timeLimit;
-    private volatile boolean mustAnswer;
+    private volatile boolean mustRespond;
     private volatile boolean hasLostOne;
     private Scheduler.@Nullable Cancellable loadLimit;
     private volatile boolean isLoadOverdue;
     private Scheduler.@Nullable Cancellable coldLimit;
     private volatile boolean isColdOverdue;
 
-    /** @param whenReady is told once, with every partition ready for its answer */
+    /** @param whenReady called once, when all partitions are ready for the response */
     PendingFetch(
             List<PartitionFetch> partitions,
-            Function<WantedPartition, LocalSource> local,
+            Function<RequestedPartition, LocalSource> local,
             FetchLimits limits,
             Scheduler scheduler,
             Consumer<PendingFetch> whenReady) {
@@ -51,13 +51,13 @@ final class PendingFetch implements FetchSource.Listener {
         this.limits = limits;
         this.scheduler = scheduler;
         this.whenReady = whenReady;
-        this.mustAnswer = limits.maxWaitMs() <= 0 || partitions.stream().allMatch(PartitionFetch::isUnknown);
+        this.mustRespond = limits.maxWaitMs() <= 0 || partitions.stream().allMatch(PartitionFetch::isUnknown);
     }
 
     /**
-     * @param minBytes wait for that many
-     * @param maxBytes answer with no more, but for one batch
-     * @param maxWaitMs wait no longer
+     * @param minBytes the number of bytes to wait for
+     * @param maxBytes the maximum response size, unless a single batch is larger
+     * @param maxWaitMs the maximum wait
      */
     record FetchLimits(int minBytes, int maxBytes, int maxWaitMs) {}
 
@@ -85,12 +85,12 @@ final class PendingFetch implements FetchSource.Listener {
     @Override
     public void onFailed(PartitionLog log) {
         hasLostOne = true;
-        mustAnswer = true;
+        mustRespond = true;
         signal();
     }
 
     private void onTimeLimit() {
-        mustAnswer = true;
+        mustRespond = true;
         signal();
     }
 
@@ -147,7 +147,7 @@ final class PendingFetch implements FetchSource.Listener {
     }
 
     private boolean wantsAnotherPass() {
-        if ((isSatisfied() || (mustAnswer && !waitsForLoad())) && !waitsForColdPartition()) {
+        if ((isSatisfied() || (mustRespond && !waitsForLoad())) && !waitsForColdPartition()) {
             finish();
             return false;
         }
@@ -236,7 +236,7 @@ final class PendingFetch implements FetchSource.Listener {
             partitions.forEach(partition -> partition.reopen(local));
         }
         CompletableFuture<?>[] prepared =
-                partitions.stream().map(PartitionFetch::prepareAnswer).toArray(CompletableFuture<?>[]::new);
+                partitions.stream().map(PartitionFetch::prepareResponse).toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(prepared).whenComplete((done, failure) -> whenReady.accept(this));
     }
 

@@ -2,11 +2,11 @@
 package io.freshet.broker.group;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
 import io.freshet.broker.api.InternalGroups;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,11 +45,11 @@ final class GroupAdminApis {
     private static final int FIRST_DESCRIBE_VERSION_WITH_OPERATIONS = 3;
 
     private final GroupCoordinator coordinator;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    GroupAdminApis(GroupCoordinator coordinator, Rights rights) {
+    GroupAdminApis(GroupCoordinator coordinator, Permissions permissions) {
         this.coordinator = coordinator;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     void register(ApiRouter router) {
@@ -61,12 +61,13 @@ final class GroupAdminApis {
     /** Who may describe the cluster sees all groups, others see those that they may describe. */
     private void list(KafkaRequest request) {
         ListGroupsRequest body = (ListGroupsRequest) request.body();
-        Replies.whenDone(request, coordinator.listGroups(CallContext.of(request), body.data()), listed -> {
-            boolean seesAll = rights.shows(request, AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        AsyncResponses.whenDone(request, coordinator.listGroups(CallContext.of(request), body.data()), listed -> {
+            boolean seesAll =
+                    permissions.shows(request, AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
             listed.setGroups(listed.groups().stream()
                     .filter(group -> !InternalGroups.includes(group.groupId()))
                     .filter(group -> seesAll
-                            || rights.shows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                            || permissions.shows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
                     .toList());
             return new ListGroupsResponse(listed);
         });
@@ -76,29 +77,30 @@ final class GroupAdminApis {
         DescribeGroupsRequest body = (DescribeGroupsRequest) request.body();
         boolean withOperations = body.data().includeAuthorizedOperations()
                 && request.header().apiVersion() >= FIRST_DESCRIBE_VERSION_WITH_OPERATIONS;
-        NamedGroups named = NamedGroups.of(
-                request, rights, AclOperation.DESCRIBE, body.data().groups());
-        Replies.whenDone(request, coordinator.describeGroups(CallContext.of(request), named.allowed()), groups -> {
-            if (withOperations) {
-                groups.stream()
-                        .filter(group -> group.errorCode() == Errors.NONE.code())
-                        .forEach(group -> group.setAuthorizedOperations(operations(request, group.groupId())));
-            }
-            List<DescribeGroupsResponseData.DescribedGroup> all = new ArrayList<>(groups);
-            named.refused()
-                    .forEach(group ->
-                            all.add(DescribeGroupsResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED)));
-            return new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(all));
-        });
+        RequestedGroups named = RequestedGroups.of(
+                request, permissions, AclOperation.DESCRIBE, body.data().groups());
+        AsyncResponses.whenDone(
+                request, coordinator.describeGroups(CallContext.of(request), named.allowed()), groups -> {
+                    if (withOperations) {
+                        groups.stream()
+                                .filter(group -> group.errorCode() == Errors.NONE.code())
+                                .forEach(group -> group.setAuthorizedOperations(operations(request, group.groupId())));
+                    }
+                    List<DescribeGroupsResponseData.DescribedGroup> all = new ArrayList<>(groups);
+                    named.rejected()
+                            .forEach(group -> all.add(
+                                    DescribeGroupsResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED)));
+                    return new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(all));
+                });
     }
 
     void describeConsumerGroups(KafkaRequest request) {
         ConsumerGroupDescribeRequest body = (ConsumerGroupDescribeRequest) request.body();
         boolean withOperations = body.data().includeAuthorizedOperations();
-        NamedGroups named = NamedGroups.of(
-                request, rights, AclOperation.DESCRIBE, body.data().groupIds());
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
-        Replies.whenDone(
+        RequestedGroups named = RequestedGroups.of(
+                request, permissions, AclOperation.DESCRIBE, body.data().groupIds());
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
+        AsyncResponses.whenDone(
                 request, coordinator.consumerGroupDescribe(CallContext.of(request), named.allowed()), groups -> {
                     if (withOperations) {
                         groups.stream()
@@ -107,7 +109,7 @@ final class GroupAdminApis {
                     }
                     List<DescribedGroup> all = new ArrayList<>();
                     groups.forEach(group -> all.add(readsOnly(isVisible, group) ? group : hidden(group.groupId())));
-                    named.refused()
+                    named.rejected()
                             .forEach(group -> all.add(new DescribedGroup()
                                     .setGroupId(group)
                                     .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
@@ -131,23 +133,23 @@ final class GroupAdminApis {
     }
 
     private int operations(KafkaRequest request, String group) {
-        return rights.operations(request, ResourceType.GROUP, group);
+        return permissions.operations(request, ResourceType.GROUP, group);
     }
 
     private void delete(KafkaRequest request) {
         DeleteGroupsRequest body = (DeleteGroupsRequest) request.body();
-        NamedGroups named = NamedGroups.of(
+        RequestedGroups named = RequestedGroups.of(
                 request,
-                rights,
+                permissions,
                 AclOperation.DELETE,
                 body.data().groupsNames().stream().distinct().toList());
         CompletableFuture<DeleteGroupsResponseData> deleted =
                 shareGroupsInUse(request).thenCompose(inUse -> delete(request, named.allowed(), inUse));
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 deleted,
-                answer -> new DeleteGroupsResponse(
-                        withFailed(answer, named.refused(), Errors.GROUP_AUTHORIZATION_FAILED)));
+                response -> new DeleteGroupsResponse(
+                        withFailed(response, named.rejected(), Errors.GROUP_AUTHORIZATION_FAILED)));
     }
 
     private CompletableFuture<DeleteGroupsResponseData> delete(
@@ -162,11 +164,11 @@ final class GroupAdminApis {
                                 new DeleteGroupsResponseData(),
                                 unused,
                                 KafkaErrors.codeOf(ApiKeys.DELETE_GROUPS, error)))
-                .thenApply(answer -> withFailed(
-                        answer, groups.stream().filter(inUse::contains).toList(), Errors.NON_EMPTY_GROUP));
+                .thenApply(response -> withFailed(
+                        response, groups.stream().filter(inUse::contains).toList(), Errors.NON_EMPTY_GROUP));
     }
 
-    /** Kafka's coordinator would refuse to delete them too, but log that as an error of the server. */
+    /** Kafka's coordinator would also reject their deletion, but would log it as a server error. */
     private CompletableFuture<Set<String>> shareGroupsInUse(KafkaRequest request) {
         return coordinator
                 .listGroups(
@@ -181,9 +183,9 @@ final class GroupAdminApis {
     }
 
     private static DeleteGroupsResponseData withFailed(
-            DeleteGroupsResponseData answer, List<String> groups, Errors error) {
-        groups.forEach(group -> answer.results()
+            DeleteGroupsResponseData response, List<String> groups, Errors error) {
+        groups.forEach(group -> response.results()
                 .add(new DeletableGroupResult().setGroupId(group).setErrorCode(error.code())));
-        return answer;
+        return response;
     }
 }

@@ -2,7 +2,7 @@
 package io.freshet.broker.group;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.RequestHandler;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -27,13 +27,13 @@ public final class GroupApis {
             GroupCoordination groups,
             TopicControllers controllers,
             MetadataCache cache,
-            Rights rights) {
+            Permissions permissions) {
         GroupCoordinator coordinator = groups.coordinator();
-        StreamsGroupApis streams = new StreamsGroupApis(coordinator, groups.newStreamsTopics(controllers), rights);
+        StreamsGroupApis streams = new StreamsGroupApis(coordinator, groups.newStreamsTopics(controllers), permissions);
         GroupMembershipApis membership = new GroupMembershipApis(coordinator);
-        GroupAdminApis admin = new GroupAdminApis(coordinator, rights);
-        ShareGroupApis shares = new ShareGroupApis(coordinator, rights);
-        ShareOffsetApis shareOffsets = new ShareOffsetApis(coordinator, cache, rights);
+        GroupAdminApis admin = new GroupAdminApis(coordinator, permissions);
+        ShareGroupApis shares = new ShareGroupApis(coordinator, permissions);
+        ShareOffsetApis shareOffsets = new ShareOffsetApis(coordinator, cache, permissions);
         membership.register(router);
         admin.register(router);
         router.register(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ifEnabled(cache, CONSUMER, membership::consumerHeartbeat));
@@ -48,10 +48,10 @@ public final class GroupApis {
         router.register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::describe));
         router.register(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::alter));
         router.register(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::delete));
-        router.register(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, cache, rights));
-        router.register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, cache, rights));
-        router.register(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, cache, rights));
-        router.register(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, cache, rights));
+        router.register(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, cache, permissions));
+        router.register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, cache, permissions));
+        router.register(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, cache, permissions));
+        router.register(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, cache, permissions));
     }
 
     /** A protocol has its APIs only in clusters whose level of {@code feature} knows it. */

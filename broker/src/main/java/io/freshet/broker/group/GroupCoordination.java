@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
+import io.freshet.broker.coordinator.CoordinatorElections;
 import io.freshet.broker.coordinator.CoordinatorParts;
-import io.freshet.broker.coordinator.Elections;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
 import io.freshet.broker.partition.TransactionVerifier;
@@ -35,12 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Kafka's group coordinator over this broker's partitions of {@code __consumer_offsets}: elects it for each partition
- * that opens, resigns it from each that closes, and feeds it the metadata image.
+ * Runs Kafka's group coordinator on this broker's partitions of {@code __consumer_offsets}: elects it when a partition opens, resigns it
+ * when one closes, and passes it the metadata image.
  *
- * <p>Safe for use by many threads. Metadata changes are told to the coordinator in order by one thread of this object,
- * because forgetting a deleted topic's offsets waits for the log; partition elections come from the opener's thread. The
- * coordinator is told of offsets at once and of their durability later: see {@link LogPartitionWriter}.
+ * <p>Thread-safe. A dedicated thread delivers metadata changes in order, because removing a deleted topic's offsets waits for the log.
+ * Elections run on the thread that opens the partition. The coordinator receives offsets immediately and is notified of their durability
+ * later; see {@link LogPartitionWriter}.
  */
 public final class GroupCoordination implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
@@ -51,7 +51,7 @@ public final class GroupCoordination implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CoordinatorParts parts;
-    private final Elections elections;
+    private final CoordinatorElections elections;
     private final TransactionVerifier transactions;
     private final GroupCoordinatorConfig config;
     private final GroupConfigManager groupConfigs;
@@ -61,11 +61,11 @@ public final class GroupCoordination implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * What the coordinator shares with others, or asks them.
+     * The coordinator's shared state and dependencies.
      *
-     * @param configs what is configured for single groups; the coordinator keeps it up to date
-     * @param persister keeps what members of share groups have done with records
-     * @param partitionEnds the ends of partitions, whoever leads them
+     * @param configs per-group configurations, which the coordinator keeps up to date
+     * @param persister stores the record delivery state of share groups
+     * @param partitionEnds the end offsets of partitions on any broker
      */
     public record Sources(GroupConfigManager configs, Persister persister, PartitionMetadataClient partitionEnds) {
         /** Configurations of groups, as {@code config} of the broker has them without any of their own. */
@@ -75,15 +75,16 @@ public final class GroupCoordination implements AutoCloseable {
     }
 
     private GroupCoordination(
-            CoordinatorParts parts, TransactionVerifier transactions, Rights rights, Sources sources) {
+            CoordinatorParts parts, TransactionVerifier transactions, Permissions permissions, Sources sources) {
         this.parts = parts;
-        this.elections = new Elections(Topic.GROUP_METADATA_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
+        this.elections = new CoordinatorElections(
+                Topic.GROUP_METADATA_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.transactions = transactions;
         this.config = new GroupCoordinatorConfig(parts.config());
         this.groupConfigs = sources.configs;
         this.metadataThread = Threads.pool("group-coordinator-metadata", 1, METADATA_QUEUE_LENGTH);
         this.loaderThread = Threads.pool("group-coordinator-load", 1, METADATA_QUEUE_LENGTH);
-        this.service = buildService(rights, sources);
+        this.service = buildService(permissions, sources);
     }
 
     /**
@@ -91,16 +92,16 @@ public final class GroupCoordination implements AutoCloseable {
      * after: both are seen. The caller closes what this returns before it closes the partitions.
      *
      * @param transactions asked before offsets are committed as part of a transaction
-     * @param rights asked for the topics that a member's pattern may mean
+     * @param permissions asked for the topics that a member's pattern may mean
      */
     public static GroupCoordination start(
-            CoordinatorParts parts, TransactionVerifier transactions, Rights rights, Sources sources) {
-        GroupCoordination coordination = new GroupCoordination(parts, transactions, rights, sources);
+            CoordinatorParts parts, TransactionVerifier transactions, Permissions permissions, Sources sources) {
+        GroupCoordination coordination = new GroupCoordination(parts, transactions, permissions, sources);
         coordination.begin();
         return coordination;
     }
 
-    private GroupCoordinatorService buildService(Rights rights, Sources sources) {
+    private GroupCoordinatorService buildService(Permissions permissions, Sources sources) {
         return new GroupCoordinatorService.Builder(parts.nodeId(), config)
                 .withTime(parts.time())
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
@@ -112,7 +113,7 @@ public final class GroupCoordination implements AutoCloseable {
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(parts.registry(), parts.metrics()))
                 .withGroupConfigManager(groupConfigs)
                 .withPersister(sources.persister)
-                .withAuthorizerPlugin(rights.plugin())
+                .withAuthorizerPlugin(permissions.plugin())
                 .withPartitionMetadataClient(sources.partitionEnds)
                 .build();
     }
@@ -161,13 +162,13 @@ public final class GroupCoordination implements AutoCloseable {
             return;
         }
         try {
-            tell(delta, image);
+            publishMetadata(delta, image);
         } catch (RuntimeException e) {
             LOG.error("The group coordinator failed to apply the metadata image at offset {}", image.offset(), e);
         }
     }
 
-    private void tell(MetadataDelta delta, MetadataImage image) {
+    private void publishMetadata(MetadataDelta delta, MetadataImage image) {
         if (delta.configsDelta() != null) {
             delta.configsDelta().changes().keySet().stream()
                     .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
@@ -183,7 +184,7 @@ public final class GroupCoordination implements AutoCloseable {
         }
     }
 
-    /** The coordinator drops what it holds of older epochs than it is told, and keeps what a newer election has loaded. */
+    /** The coordinator unloads the state of epochs older than the one it is given, and keeps state loaded by a newer election. */
     private void resign(int partition, int leaderEpoch) {
         if (closed) {
             return;
@@ -191,7 +192,7 @@ public final class GroupCoordination implements AutoCloseable {
         service.onResignation(partition, OptionalInt.of(leaderEpoch + 1));
     }
 
-    /** Stops the coordinator and its threads; requests in flight are answered with an error. */
+    /** Stops the coordinator and its threads. Requests in flight get an error response. */
     @Override
     public void close() {
         closed = true;

@@ -2,9 +2,9 @@
 package io.freshet.broker.group;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
 import io.freshet.broker.api.ClientPatterns;
-import io.freshet.broker.api.Replies;
 import io.freshet.protocol.KafkaRequest;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -40,7 +40,7 @@ final class GroupMembershipApis {
 
     private void join(KafkaRequest request) {
         JoinGroupRequest body = (JoinGroupRequest) request.body();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.joinGroup(CallContext.of(request), body.data(), BufferSupplier.NO_CACHING),
                 joined -> new JoinGroupResponse(joined, request.header().apiVersion()));
@@ -49,10 +49,10 @@ final class GroupMembershipApis {
     private void sync(KafkaRequest request) {
         SyncGroupRequest body = (SyncGroupRequest) request.body();
         if (!body.areMandatoryProtocolTypeAndNamePresent()) {
-            Replies.fail(request, Errors.INCONSISTENT_GROUP_PROTOCOL.exception());
+            AsyncResponses.fail(request, Errors.INCONSISTENT_GROUP_PROTOCOL.exception());
             return;
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.syncGroup(CallContext.of(request), body.data(), BufferSupplier.NO_CACHING),
                 SyncGroupResponse::new);
@@ -60,13 +60,14 @@ final class GroupMembershipApis {
 
     private void heartbeat(KafkaRequest request) {
         HeartbeatRequest body = (HeartbeatRequest) request.body();
-        Replies.whenDone(request, coordinator.heartbeat(CallContext.of(request), body.data()), HeartbeatResponse::new);
+        AsyncResponses.whenDone(
+                request, coordinator.heartbeat(CallContext.of(request), body.data()), HeartbeatResponse::new);
     }
 
     /** Older versions name one member outside the list; the normalized form holds it inside. */
     private void leave(KafkaRequest request) {
         LeaveGroupRequest body = (LeaveGroupRequest) request.body();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.leaveGroup(CallContext.of(request), body.normalizedData()),
                 left -> new LeaveGroupResponse(left, body.version()));
@@ -84,7 +85,7 @@ final class GroupMembershipApis {
                     .setErrorMessage(e.getMessage())));
             return;
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.consumerGroupHeartbeat(CallContext.of(request), body.data()),
                 ConsumerGroupHeartbeatResponse::new);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.function.Predicate;
@@ -20,52 +20,52 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.metadata.MetadataCache;
 
 /**
- * Commits offsets. Unknown topics and partitions are answered here, from the metadata image; the rest goes to the
- * coordinator with both the name and the id of each topic.
+ * Commits offsets. Topics and partitions that are not in the metadata image are rejected here; the rest is passed to the coordinator with
+ * both the name and the id of each topic.
  */
 final class OffsetCommitHandler implements RequestHandler {
     private final GroupCoordinator coordinator;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    OffsetCommitHandler(GroupCoordinator coordinator, MetadataCache cache, Rights rights) {
+    OffsetCommitHandler(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
         this.coordinator = coordinator;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         OffsetCommitRequestData body = ((OffsetCommitRequest) request.body()).data();
         boolean byId = OffsetCommitResponse.useTopicIds(request.header().apiVersion());
-        OffsetCommitResponse.Builder answer = OffsetCommitResponse.newBuilder(byId);
+        OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);
         OffsetCommitRequestData known = new OffsetCommitRequestData()
                 .setGroupId(body.groupId())
                 .setMemberId(body.memberId())
                 .setGenerationIdOrMemberEpoch(body.generationIdOrMemberEpoch())
                 .setRetentionTimeMs(body.retentionTimeMs())
                 .setGroupInstanceId(body.groupInstanceId());
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         for (OffsetCommitRequestTopic topic : body.topics()) {
             resolve(topic, byId);
             if (byId && topic.name().isEmpty()) {
-                refuse(answer, topic, Errors.UNKNOWN_TOPIC_ID);
+                reject(response, topic, Errors.UNKNOWN_TOPIC_ID);
             } else if (!isReadable.test(topic.name())) {
-                refuse(answer, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
+                reject(response, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
             } else if (topic.topicId().equals(Uuid.ZERO_UUID)) {
-                refuse(answer, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                reject(response, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
             } else {
-                addKnownPartitions(topic, known, answer);
+                addKnownPartitions(topic, known, response);
             }
         }
         if (known.topics().isEmpty()) {
-            request.respond(answer.build());
+            request.respond(response.build());
             return;
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.commitOffsets(CallContext.of(request), known, BufferSupplier.NO_CACHING),
-                committed -> answer.merge(committed).build());
+                committed -> response.merge(committed).build());
     }
 
     /** Fills in the name of a topic that is given by id, or the id of one that is given by name. */
@@ -77,20 +77,20 @@ final class OffsetCommitHandler implements RequestHandler {
         }
     }
 
-    private static void refuse(OffsetCommitResponse.Builder answer, OffsetCommitRequestTopic topic, Errors error) {
-        answer.addPartitions(
+    private static void reject(OffsetCommitResponse.Builder response, OffsetCommitRequestTopic topic, Errors error) {
+        response.addPartitions(
                 topic.topicId(), topic.name(), topic.partitions(), OffsetCommitRequestPartition::partitionIndex, error);
     }
 
     private void addKnownPartitions(
-            OffsetCommitRequestTopic topic, OffsetCommitRequestData known, OffsetCommitResponse.Builder answer) {
+            OffsetCommitRequestTopic topic, OffsetCommitRequestData known, OffsetCommitResponse.Builder response) {
         OffsetCommitRequestTopic existing =
                 new OffsetCommitRequestTopic().setTopicId(topic.topicId()).setName(topic.name());
         for (OffsetCommitRequestPartition partition : topic.partitions()) {
             if (cache.getLeaderAndIsr(topic.name(), partition.partitionIndex()).isPresent()) {
                 existing.partitions().add(partition);
             } else {
-                answer.addPartition(
+                response.addPartition(
                         topic.topicId(), topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
             }
         }

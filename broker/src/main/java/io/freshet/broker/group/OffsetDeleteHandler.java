@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.function.Predicate;
@@ -23,23 +23,23 @@ import org.apache.kafka.metadata.MetadataCache;
 final class OffsetDeleteHandler implements RequestHandler {
     private final GroupCoordinator coordinator;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    OffsetDeleteHandler(GroupCoordinator coordinator, MetadataCache cache, Rights rights) {
+    OffsetDeleteHandler(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
         this.coordinator = coordinator;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         OffsetDeleteRequestData body = ((OffsetDeleteRequest) request.body()).data();
-        OffsetDeleteResponse.Builder answer = new OffsetDeleteResponse.Builder();
+        OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
         OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         for (OffsetDeleteRequestTopic topic : body.topics()) {
             if (!isReadable.test(topic.name())) {
-                answer.addPartitions(
+                response.addPartitions(
                         topic.name(),
                         topic.partitions(),
                         OffsetDeleteRequestPartition::partitionIndex,
@@ -52,7 +52,7 @@ final class OffsetDeleteHandler implements RequestHandler {
                         .isPresent()) {
                     existing.partitions().add(partition);
                 } else {
-                    answer.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
                 }
             }
             if (!existing.partitions().isEmpty()) {
@@ -61,9 +61,9 @@ final class OffsetDeleteHandler implements RequestHandler {
         }
         OffsetDeleteRequestData resolved =
                 new OffsetDeleteRequestData().setGroupId(body.groupId()).setTopics(known);
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.deleteOffsets(CallContext.of(request), resolved, BufferSupplier.NO_CACHING),
-                deleted -> answer.merge(deleted).build());
+                deleted -> response.merge(deleted).build());
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
@@ -26,45 +26,46 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.metadata.MetadataCache;
 
-/** Reads committed offsets of one or several groups; each group is answered by itself, with its own error. */
+/** Reads the committed offsets of one or more groups. Each group has its own result and error. */
 final class OffsetFetchHandler implements RequestHandler {
     private static final long NO_OFFSET = -1;
 
     private final GroupCoordinator coordinator;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    OffsetFetchHandler(GroupCoordinator coordinator, MetadataCache cache, Rights rights) {
+    OffsetFetchHandler(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
         this.coordinator = coordinator;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         OffsetFetchRequest body = (OffsetFetchRequest) request.body();
         short version = request.header().apiVersion();
-        List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
+        List<CompletableFuture<OffsetFetchResponseGroup>> responses = new ArrayList<>();
         for (OffsetFetchRequestGroup group : body.groups()) {
-            if (!rights.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
-                answers.add(CompletableFuture.completedFuture(
+            if (!permissions.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
+                responses.add(CompletableFuture.completedFuture(
                         OffsetFetchResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED, version)));
                 continue;
             }
-            var answer = OffsetFetchRequest.requestAllOffsets(group)
+            var response = OffsetFetchRequest.requestAllOffsets(group)
                     ? fetchAll(request, group, body.requireStable())
                     : fetchSome(request, group, body.requireStable());
-            answers.add(answer.exceptionally(error ->
+            responses.add(response.exceptionally(error ->
                     OffsetFetchResponse.groupError(group, KafkaErrors.codeOf(ApiKeys.OFFSET_FETCH, error), version)));
         }
-        Replies.whenDone(request, allOf(answers), groups -> new OffsetFetchResponse.Builder(groups).build(version));
+        AsyncResponses.whenDone(
+                request, allOf(responses), groups -> new OffsetFetchResponse.Builder(groups).build(version));
     }
 
     private static CompletableFuture<List<OffsetFetchResponseGroup>> allOf(
-            List<CompletableFuture<OffsetFetchResponseGroup>> answers) {
+            List<CompletableFuture<OffsetFetchResponseGroup>> responses) {
         CompletableFuture<List<OffsetFetchResponseGroup>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (var answer : answers) {
-            all = all.thenCombine(answer, (groups, group) -> {
+        for (var response : responses) {
+            all = all.thenCombine(response, (groups, group) -> {
                 groups.add(group);
                 return groups;
             });
@@ -74,25 +75,25 @@ final class OffsetFetchHandler implements RequestHandler {
 
     private CompletableFuture<OffsetFetchResponseGroup> fetchAll(
             KafkaRequest request, OffsetFetchRequestGroup group, boolean requireStable) {
-        var answer = coordinator
+        var response = coordinator
                 .fetchOffsets(CallContext.of(request), group, requireStable)
                 .thenApply(fetched -> withoutHidden(request, fetched));
         if (!OffsetFetchRequest.useTopicIds(request.header().apiVersion())) {
-            return answer;
+            return response;
         }
-        return answer.thenApply(this::withTopicIds);
+        return response.thenApply(this::withTopicIds);
     }
 
     private OffsetFetchResponseGroup withoutHidden(KafkaRequest request, OffsetFetchResponseGroup group) {
-        if (rights == Rights.ALL) {
+        if (permissions == Permissions.ALL) {
             return group;
         }
         return group.setTopics(group.topics().stream()
-                .filter(topic -> rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                .filter(topic -> permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                 .toList());
     }
 
-    /** Offsets of topics that are gone have no id that they could be answered with: they are left out. */
+    /** Offsets of deleted topics are omitted, because there is no topic id to return with them. */
     private OffsetFetchResponseGroup withTopicIds(OffsetFetchResponseGroup group) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
         for (OffsetFetchResponseTopics topic : group.topics()) {
@@ -110,16 +111,16 @@ final class OffsetFetchHandler implements RequestHandler {
             KafkaRequest request, OffsetFetchRequestGroup group, boolean requireStable) {
         boolean byId = OffsetFetchRequest.useTopicIds(request.header().apiVersion());
         List<OffsetFetchRequestTopics> known = new ArrayList<>();
-        List<OffsetFetchResponseTopics> refused = new ArrayList<>();
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
+        List<OffsetFetchResponseTopics> rejected = new ArrayList<>();
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
         for (OffsetFetchRequestTopics topic : group.topics()) {
             if (byId) {
                 cache.getTopicName(topic.topicId()).ifPresent(topic::setName);
             }
             if (byId && topic.name().isEmpty()) {
-                refused.add(refused(topic, Errors.UNKNOWN_TOPIC_ID));
+                rejected.add(rejected(topic, Errors.UNKNOWN_TOPIC_ID));
             } else if (!isVisible.test(topic.name())) {
-                refused.add(refused(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
+                rejected.add(rejected(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
             } else {
                 known.add(topic);
             }
@@ -131,25 +132,26 @@ final class OffsetFetchHandler implements RequestHandler {
                 .setTopics(known);
         return coordinator
                 .fetchOffsets(CallContext.of(request), resolved, requireStable)
-                .thenApply(answer -> answer.errorCode() == Errors.NONE.code() ? withAlso(answer, refused) : answer);
+                .thenApply(response ->
+                        response.errorCode() == Errors.NONE.code() ? withAlso(response, rejected) : response);
     }
 
     private static OffsetFetchResponseGroup withAlso(
-            OffsetFetchResponseGroup answer, List<OffsetFetchResponseTopics> more) {
-        List<OffsetFetchResponseTopics> topics = new ArrayList<>(answer.topics());
+            OffsetFetchResponseGroup response, List<OffsetFetchResponseTopics> more) {
+        List<OffsetFetchResponseTopics> topics = new ArrayList<>(response.topics());
         topics.addAll(more);
-        return answer.setTopics(topics);
+        return response.setTopics(topics);
     }
 
-    private static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {
-        OffsetFetchResponseTopics refused =
+    private static OffsetFetchResponseTopics rejected(OffsetFetchRequestTopics topic, Errors error) {
+        OffsetFetchResponseTopics rejected =
                 new OffsetFetchResponseTopics().setTopicId(topic.topicId()).setName(topic.name());
         topic.partitionIndexes()
-                .forEach(partition -> refused.partitions()
+                .forEach(partition -> rejected.partitions()
                         .add(new OffsetFetchResponsePartitions()
                                 .setPartitionIndex(partition)
                                 .setCommittedOffset(NO_OFFSET)
                                 .setErrorCode(error.code())));
-        return refused;
+        return rejected;
     }
 }

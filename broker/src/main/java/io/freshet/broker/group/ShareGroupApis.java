@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +29,11 @@ final class ShareGroupApis {
     private static final int LONGEST_MEMBER_ID = 36;
 
     private final GroupCoordinator coordinator;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    ShareGroupApis(GroupCoordinator coordinator, Rights rights) {
+    ShareGroupApis(GroupCoordinator coordinator, Permissions permissions) {
         this.coordinator = coordinator;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     /** A member hears which partitions its topics have, so it must be allowed to see all of them. */
@@ -44,11 +44,11 @@ final class ShareGroupApis {
         }
         List<String> topics = body.subscribedTopicNames() == null ? List.of() : body.subscribedTopicNames();
         for (String topic : topics) {
-            if (!rights.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
+            if (!permissions.allows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
                 throw new TopicAuthorizationException(Set.of(topic));
             }
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.shareGroupHeartbeat(CallContext.of(request), body),
                 ShareGroupHeartbeatResponse::new);
@@ -56,23 +56,25 @@ final class ShareGroupApis {
 
     void describe(KafkaRequest request) {
         ShareGroupDescribeRequest body = (ShareGroupDescribeRequest) request.body();
-        NamedGroups named = NamedGroups.of(
-                request, rights, AclOperation.DESCRIBE, body.data().groupIds());
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
-        Replies.whenDone(request, coordinator.shareGroupDescribe(CallContext.of(request), named.allowed()), groups -> {
-            List<DescribedGroup> all = new ArrayList<>();
-            for (DescribedGroup group : groups) {
-                if (body.data().includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
-                    group.setAuthorizedOperations(rights.operations(request, ResourceType.GROUP, group.groupId()));
-                }
-                all.add(readsOnly(isVisible, group) ? group : hidden(group.groupId()));
-            }
-            named.refused()
-                    .forEach(group -> all.add(new DescribedGroup()
-                            .setGroupId(group)
-                            .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
-            return new ShareGroupDescribeResponse(new ShareGroupDescribeResponseData().setGroups(all));
-        });
+        RequestedGroups named = RequestedGroups.of(
+                request, permissions, AclOperation.DESCRIBE, body.data().groupIds());
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
+        AsyncResponses.whenDone(
+                request, coordinator.shareGroupDescribe(CallContext.of(request), named.allowed()), groups -> {
+                    List<DescribedGroup> all = new ArrayList<>();
+                    for (DescribedGroup group : groups) {
+                        if (body.data().includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
+                            group.setAuthorizedOperations(
+                                    permissions.operations(request, ResourceType.GROUP, group.groupId()));
+                        }
+                        all.add(readsOnly(isVisible, group) ? group : hidden(group.groupId()));
+                    }
+                    named.rejected()
+                            .forEach(group -> all.add(new DescribedGroup()
+                                    .setGroupId(group)
+                                    .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
+                    return new ShareGroupDescribeResponse(new ShareGroupDescribeResponseData().setGroups(all));
+                });
     }
 
     private static boolean readsOnly(Predicate<String> isVisible, DescribedGroup group) {

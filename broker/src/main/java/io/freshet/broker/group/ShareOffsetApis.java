@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,15 +45,15 @@ final class ShareOffsetApis {
 
     private final GroupCoordinator coordinator;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    ShareOffsetApis(GroupCoordinator coordinator, MetadataCache cache, Rights rights) {
+    ShareOffsetApis(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
         this.coordinator = coordinator;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
-    /** Each group is answered by itself, with its own error. */
+    /** Each group has its own result and error. */
     void describe(KafkaRequest request) {
         DescribeShareGroupOffsetsRequest body = (DescribeShareGroupOffsetsRequest) request.body();
         CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>> all =
@@ -67,7 +67,7 @@ final class ShareOffsetApis {
                 return groups;
             });
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 all,
                 groups -> new DescribeShareGroupOffsetsResponse(
@@ -83,7 +83,7 @@ final class ShareOffsetApis {
 
     private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
             KafkaRequest request, DescribeShareGroupOffsetsRequestGroup group) {
-        if (!rights.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
+        if (!permissions.allows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(group.groupId(), Errors.GROUP_AUTHORIZATION_FAILED));
         }
         if (group.groupId().isEmpty()) {
@@ -93,16 +93,16 @@ final class ShareOffsetApis {
             return coordinator
                     .describeShareGroupAllOffsets(CallContext.of(request), group)
                     .thenApply(found -> found.setTopics(found.topics().stream()
-                            .filter(topic ->
-                                    rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topicName()))
+                            .filter(topic -> permissions.shows(
+                                    request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topicName()))
                             .toList()));
         }
         List<DescribeShareGroupOffsetsRequestTopic> visible = new ArrayList<>();
         List<DescribeShareGroupOffsetsResponseTopic> hidden = new ArrayList<>();
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
         for (DescribeShareGroupOffsetsRequestTopic topic : group.topics()) {
             if (!isVisible.test(topic.topicName())) {
-                hidden.add(refused(topic, topic.partitions(), Errors.TOPIC_AUTHORIZATION_FAILED));
+                hidden.add(rejected(topic, topic.partitions(), Errors.TOPIC_AUTHORIZATION_FAILED));
                 continue;
             }
             // About a partition that does not exist the share coordinator would be asked again and again.
@@ -117,7 +117,7 @@ final class ShareOffsetApis {
                 visible.add(topic.duplicate().setPartitions(known));
             }
             if (!unknown.isEmpty()) {
-                hidden.add(refused(topic, unknown, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+                hidden.add(rejected(topic, unknown, Errors.UNKNOWN_TOPIC_OR_PARTITION));
             }
         }
         return coordinator
@@ -139,7 +139,7 @@ final class ShareOffsetApis {
         return partition >= 0 && cache.contains(new TopicPartition(topic, partition));
     }
 
-    private static DescribeShareGroupOffsetsResponseTopic refused(
+    private static DescribeShareGroupOffsetsResponseTopic rejected(
             DescribeShareGroupOffsetsRequestTopic topic, List<Integer> partitions, Errors error) {
         return new DescribeShareGroupOffsetsResponseTopic()
                 .setTopicName(topic.topicName())
@@ -156,9 +156,9 @@ final class ShareOffsetApis {
 
     void alter(KafkaRequest request) {
         AlterShareGroupOffsetsRequest body = (AlterShareGroupOffsetsRequest) request.body();
-        AlterShareGroupOffsetsResponse.Builder answer = new AlterShareGroupOffsetsResponse.Builder();
+        AlterShareGroupOffsetsResponse.Builder response = new AlterShareGroupOffsetsResponse.Builder();
         AlterShareGroupOffsetsRequestTopicCollection accepted = new AlterShareGroupOffsetsRequestTopicCollection();
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         body.data().topics().forEach(topic -> {
             AlterShareGroupOffsetsRequestTopic known = topic.duplicate();
             known.partitions().removeIf(partition -> !exists(topic.topicName(), partition.partitionIndex()));
@@ -169,7 +169,7 @@ final class ShareOffsetApis {
             Errors error = isAllowed ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED;
             topic.partitions().stream()
                     .filter(partition -> !isAllowed || !exists(topic.topicName(), partition.partitionIndex()))
-                    .forEach(partition -> answer.addPartition(
+                    .forEach(partition -> response.addPartition(
                             topic.topicName(),
                             partition.partitionIndex(),
                             cache.topicNamesToIds(),
@@ -180,24 +180,24 @@ final class ShareOffsetApis {
                 CallContext.of(request),
                 group,
                 new AlterShareGroupOffsetsRequestData().setGroupId(group).setTopics(accepted));
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 altered,
                 done -> done.errorCode() == Errors.NONE.code()
-                        ? answer.merge(done, cache.topicNamesToIds()).build()
+                        ? response.merge(done, cache.topicNamesToIds()).build()
                         : new AlterShareGroupOffsetsResponse(done));
     }
 
     void delete(KafkaRequest request) {
         DeleteShareGroupOffsetsRequestData body = ((DeleteShareGroupOffsetsRequest) request.body()).data();
         List<DeleteShareGroupOffsetsRequestTopic> accepted = new ArrayList<>();
-        List<DeleteShareGroupOffsetsResponseTopic> refused = new ArrayList<>();
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        List<DeleteShareGroupOffsetsResponseTopic> rejected = new ArrayList<>();
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         for (DeleteShareGroupOffsetsRequestTopic topic : body.topics()) {
             if (isReadable.test(topic.topicName())) {
                 accepted.add(topic);
             } else {
-                refused.add(new DeleteShareGroupOffsetsResponseTopic()
+                rejected.add(new DeleteShareGroupOffsetsResponseTopic()
                         .setTopicName(topic.topicName())
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
                         .setErrorMessage(Errors.TOPIC_AUTHORIZATION_FAILED.message()));
@@ -208,11 +208,11 @@ final class ShareOffsetApis {
                 new DeleteShareGroupOffsetsRequestData()
                         .setGroupId(body.groupId())
                         .setTopics(accepted));
-        Replies.whenDone(request, deleted, done -> {
+        AsyncResponses.whenDone(request, deleted, done -> {
             if (done.errorCode() == Errors.NONE.code()) {
-                refused.addAll(done.responses());
+                rejected.addAll(done.responses());
                 return new DeleteShareGroupOffsetsResponse(
-                        new DeleteShareGroupOffsetsResponseData().setResponses(refused));
+                        new DeleteShareGroupOffsetsResponseData().setResponses(rejected));
             }
             return new DeleteShareGroupOffsetsResponse(done);
         });

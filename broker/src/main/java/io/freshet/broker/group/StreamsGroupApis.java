@@ -2,9 +2,9 @@
 package io.freshet.broker.group;
 
 import io.freshet.broker.InstalledFeatures;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,17 +37,17 @@ import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
 
 /** Groups of Kafka Streams applications whose tasks the coordinator assigns (KIP-1071). */
 final class StreamsGroupApis {
-    /** Failed topics that a member is told by name. */
-    private static final int MOST_NAMED_FAILURES = 3;
+    /** The maximum number of failed topics that are listed for a member. */
+    private static final int MAX_NAMED_FAILURES = 3;
 
     private final GroupCoordinator coordinator;
     private final StreamsTopics topics;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    StreamsGroupApis(GroupCoordinator coordinator, StreamsTopics topics, Rights rights) {
+    StreamsGroupApis(GroupCoordinator coordinator, StreamsTopics topics, Permissions permissions) {
         this.coordinator = coordinator;
         this.topics = topics;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     void heartbeat(KafkaRequest request) {
@@ -55,7 +55,7 @@ final class StreamsGroupApis {
         if (body.topology() != null) {
             check(request, namesIn(body.topology()));
         }
-        Replies.whenDone(request, coordinator.streamsGroupHeartbeat(CallContext.of(request), body), beat -> {
+        AsyncResponses.whenDone(request, coordinator.streamsGroupHeartbeat(CallContext.of(request), body), beat -> {
             if (!beat.creatableTopics().isEmpty()) {
                 createTopics(request, beat);
             }
@@ -88,26 +88,27 @@ final class StreamsGroupApis {
                     "Topic names " + String.join(",", invalid) + " are not valid topic names.");
         }
         Set<String> hidden = names.stream()
-                .filter(rights.topics(request, AclOperation.DESCRIBE).negate())
+                .filter(permissions.topics(request, AclOperation.DESCRIBE).negate())
                 .collect(Collectors.toSet());
         if (!hidden.isEmpty()) {
             throw new TopicAuthorizationException(hidden);
         }
     }
 
-    /** Creates what the group lacks if the caller may, and tells it what stands in the way. */
+    /** Creates the group's missing topics if the caller is authorized, and reports what prevents their creation. */
     private void createTopics(KafkaRequest request, StreamsGroupHeartbeatResult beat) {
         Set<String> names = beat.creatableTopics().keySet();
-        List<String> refused = rights.shows(request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        List<String> rejected = permissions.shows(
+                        request, AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
                 ? List.of()
                 : names.stream()
-                        .filter(rights.topics(request, AclOperation.CREATE).negate())
+                        .filter(permissions.topics(request, AclOperation.CREATE).negate())
                         .toList();
-        if (!refused.isEmpty()) {
-            addDetail(beat.data(), "Unauthorized to CREATE on topics " + String.join(", ", refused) + ".");
+        if (!rejected.isEmpty()) {
+            addDetail(beat.data(), "Unauthorized to CREATE on topics " + String.join(", ", rejected) + ".");
             return;
         }
-        if (setsRestrictedKey(beat) && !rights.allowsCluster(request, AclOperation.CREATE)) {
+        if (setsRestrictedKey(beat) && !permissions.allowsCluster(request, AclOperation.CREATE)) {
             addDetail(
                     beat.data(),
                     "Unauthorized to CREATE on the cluster, which table.name and table.namespace require in a topology.");
@@ -117,10 +118,10 @@ final class StreamsGroupApis {
         Map<String, String> failures = topics.failures(names);
         if (!failures.isEmpty()) {
             String named = failures.entrySet().stream()
-                    .limit(MOST_NAMED_FAILURES)
+                    .limit(MAX_NAMED_FAILURES)
                     .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
                     .collect(Collectors.joining(", "));
-            int others = failures.size() - MOST_NAMED_FAILURES;
+            int others = failures.size() - MAX_NAMED_FAILURES;
             addDetail(beat.data(), "Creation failed: " + named + (others > 0 ? " and " + others + " more." : "."));
         }
     }
@@ -128,7 +129,8 @@ final class StreamsGroupApis {
     private static boolean setsRestrictedKey(StreamsGroupHeartbeatResult beat) {
         return beat.creatableTopics().values().stream()
                 .flatMap(topic -> topic.configs().stream())
-                .anyMatch(config -> InstalledFeatures.TOPIC_KEYS.stream().anyMatch(keys -> keys.needsAuthorization(config.name())));
+                .anyMatch(config ->
+                        InstalledFeatures.TOPIC_KEYS.stream().anyMatch(keys -> keys.needsAuthorization(config.name())));
     }
 
     private static void addDetail(StreamsGroupHeartbeatResponseData beat, String detail) {
@@ -149,7 +151,7 @@ final class StreamsGroupApis {
     void updateDescription(KafkaRequest request) {
         StreamsGroupTopologyDescriptionUpdateRequest body =
                 (StreamsGroupTopologyDescriptionUpdateRequest) request.body();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.streamsGroupTopologyDescriptionUpdate(CallContext.of(request), body.data()),
                 StreamsGroupTopologyDescriptionUpdateResponse::new);
@@ -157,20 +159,20 @@ final class StreamsGroupApis {
 
     void describe(KafkaRequest request) {
         StreamsGroupDescribeRequest body = (StreamsGroupDescribeRequest) request.body();
-        NamedGroups named = NamedGroups.of(
-                request, rights, AclOperation.DESCRIBE, body.data().groupIds());
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
+        RequestedGroups named = RequestedGroups.of(
+                request, permissions, AclOperation.DESCRIBE, body.data().groupIds());
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
         var described = coordinator.streamsGroupDescribe(
                 CallContext.of(request), named.allowed(), body.data().includeTopologyDescription());
-        Replies.whenDone(request, described, groups -> {
+        AsyncResponses.whenDone(request, described, groups -> {
             List<DescribedGroup> all = new ArrayList<>();
             for (DescribedGroup group : groups) {
                 if (body.data().includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
-                    group.setAuthorizedOperations(rights.operations(request, ResourceType.GROUP, group.groupId()));
+                    group.setAuthorizedOperations(permissions.operations(request, ResourceType.GROUP, group.groupId()));
                 }
                 all.add(topicsOf(group).allMatch(isVisible) ? group : hidden(group.groupId()));
             }
-            named.refused()
+            named.rejected()
                     .forEach(group -> all.add(new DescribedGroup()
                             .setGroupId(group)
                             .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));

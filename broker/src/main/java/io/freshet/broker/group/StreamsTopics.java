@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
-import io.freshet.broker.api.Audit;
+import io.freshet.broker.api.AuditLog;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
@@ -23,15 +23,14 @@ import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the topics in which Kafka Streams keeps state and repartitions records. Nobody waits: members ask with each heartbeat
- * until the topics are there. What failed is remembered for a while, so that members are told, and is not tried again meanwhile.
- * Safe for use by many threads.
+ * Creates the state and repartition topics of Kafka Streams. Members do not wait; they request the topics with each heartbeat until they
+ * exist. A failure is cached for a while, during which it is reported to members and not retried. Thread-safe.
  */
 final class StreamsTopics {
     private static final int TIMEOUT_MS = 30_000;
 
     /** Failures that are remembered; the one that ends first makes room. */
-    private static final int MOST_FAILURES = 1_000;
+    private static final int MAX_FAILURES = 1_000;
 
     private final TopicControllers controllers;
     private final Time time;
@@ -46,10 +45,10 @@ final class StreamsTopics {
     }
 
     /**
-     * Begins to create those of {@code topics} that nobody is creating.
+     * Starts creating those of {@code topics} whose creation is not already in progress.
      *
-     * @param caller a member that has the right to create them
-     * @param rememberMs how long a failure is told and not tried again
+     * @param caller a member with permission to create them
+     * @param rememberMs how long a failure is reported and not retried
      */
     void create(KafkaRequest caller, Collection<CreatableTopic> topics, long rememberMs) {
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
@@ -76,7 +75,7 @@ final class StreamsTopics {
     private static void audit(KafkaRequest caller, CreateTopicsResponseData response) {
         for (CreatableTopicResult topic : response.topics()) {
             if (topic.errorCode() == Errors.NONE.code()) {
-                Audit.changed(caller, "created topic " + topic.name() + " for its streams group");
+                AuditLog.changed(caller, "created topic " + topic.name() + " for its streams group");
             }
         }
     }
@@ -103,7 +102,7 @@ final class StreamsTopics {
     }
 
     private void remember(String topic, Failure failure) {
-        if (failures.size() >= MOST_FAILURES) {
+        if (failures.size() >= MAX_FAILURES) {
             failures.entrySet().stream()
                     .min(Map.Entry.comparingByValue(java.util.Comparator.comparingLong(Failure::endMs)))
                     .map(Map.Entry::getKey)

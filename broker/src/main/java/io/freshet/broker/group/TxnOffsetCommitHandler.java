@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.CallContext;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.function.Predicate;
@@ -21,20 +21,20 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.metadata.MetadataCache;
 
 /**
- * Commits offsets as part of a transaction: they count when it is committed. Unknown topics and partitions are answered here, from
- * the metadata image.
+ * Commits offsets as part of a transaction; they take effect when it commits. Topics and partitions that are not in the metadata image are
+ * rejected here.
  */
 final class TxnOffsetCommitHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_LOADING = 2;
 
     private final GroupCoordinator coordinator;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    TxnOffsetCommitHandler(GroupCoordinator coordinator, MetadataCache cache, Rights rights) {
+    TxnOffsetCommitHandler(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
         this.coordinator = coordinator;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -42,7 +42,7 @@ final class TxnOffsetCommitHandler implements RequestHandler {
         TxnOffsetCommitRequestData body = ((TxnOffsetCommitRequest) request.body()).data();
         short version = request.header().apiVersion();
         boolean byId = TxnOffsetCommitResponse.useTopicIds(version);
-        TxnOffsetCommitResponse.Builder answer = TxnOffsetCommitResponse.newBuilder(byId);
+        TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(byId);
         TxnOffsetCommitRequestData known = new TxnOffsetCommitRequestData()
                 .setTransactionalId(body.transactionalId())
                 .setGroupId(body.groupId())
@@ -51,7 +51,7 @@ final class TxnOffsetCommitHandler implements RequestHandler {
                 .setGenerationIdOrMemberEpoch(body.generationIdOrMemberEpoch())
                 .setMemberId(body.memberId())
                 .setGroupInstanceId(body.groupInstanceId());
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         for (TxnOffsetCommitRequestTopic topic : body.topics()) {
             if (byId) {
                 cache.getTopicName(topic.topicId()).ifPresent(topic::setName);
@@ -59,23 +59,23 @@ final class TxnOffsetCommitHandler implements RequestHandler {
                 topic.setTopicId(cache.getTopicId(topic.name()));
             }
             if (byId && topic.name().isEmpty()) {
-                refuse(answer, topic, Errors.UNKNOWN_TOPIC_ID);
+                reject(response, topic, Errors.UNKNOWN_TOPIC_ID);
             } else if (!isReadable.test(topic.name())) {
-                refuse(answer, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
+                reject(response, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
             } else if (topic.topicId().equals(Uuid.ZERO_UUID)) {
-                refuse(answer, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                reject(response, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
             } else {
-                addKnownPartitions(topic, known, answer);
+                addKnownPartitions(topic, known, response);
             }
         }
         if (known.topics().isEmpty()) {
-            request.respond(answer.build());
+            request.respond(response.build());
             return;
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 coordinator.commitTransactionalOffsets(CallContext.of(request), known, BufferSupplier.NO_CACHING),
-                committed -> answer.merge(forOldClients(committed, version)).build());
+                committed -> response.merge(forOldClients(committed, version)).build());
     }
 
     /** Clients before Kafka 2.3 may not know that a coordinator can be loading. */
@@ -90,9 +90,9 @@ final class TxnOffsetCommitHandler implements RequestHandler {
         return committed;
     }
 
-    private static void refuse(
-            TxnOffsetCommitResponse.Builder answer, TxnOffsetCommitRequestTopic topic, Errors error) {
-        answer.addPartitions(
+    private static void reject(
+            TxnOffsetCommitResponse.Builder response, TxnOffsetCommitRequestTopic topic, Errors error) {
+        response.addPartitions(
                 topic.topicId(),
                 topic.name(),
                 topic.partitions(),
@@ -103,14 +103,14 @@ final class TxnOffsetCommitHandler implements RequestHandler {
     private void addKnownPartitions(
             TxnOffsetCommitRequestTopic topic,
             TxnOffsetCommitRequestData known,
-            TxnOffsetCommitResponse.Builder answer) {
+            TxnOffsetCommitResponse.Builder response) {
         TxnOffsetCommitRequestTopic existing =
                 new TxnOffsetCommitRequestTopic().setTopicId(topic.topicId()).setName(topic.name());
         for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
             if (cache.getLeaderAndIsr(topic.name(), partition.partitionIndex()).isPresent()) {
                 existing.partitions().add(partition);
             } else {
-                answer.addPartition(
+                response.addPartition(
                         topic.topicId(), topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
             }
         }

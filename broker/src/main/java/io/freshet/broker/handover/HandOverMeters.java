@@ -13,7 +13,7 @@ final class HandOverMeters {
     final Counter unparked;
     /** Commands whose outcome was not known at first. */
     final Counter indeterminate;
-    /** From the stop of a round's partitions to the answer of the command that moves them. */
+    /** The time from parking a round's partitions until the response to the command that moves them. */
     final Timer parked;
 
     HandOverMeters(MeterRegistry meters) {

@@ -7,7 +7,7 @@ import io.freshet.broker.partition.Ownership;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.ClusterController.PartitionHandOver;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -20,21 +20,21 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 
 /**
- * What hand-overs need.
+ * The dependencies of hand-overs.
  *
- * @param wishes the moves that are wished for now
- * @param wishesVersion differs whenever they may differ; cheap
+ * @param pendingReassignments the current pending reassignments
+ * @param reassignmentsVersion changes whenever they may have changed; cheap to call
  * @param image the newest metadata
  * @param open the partitions open on this broker
  * @param upload uploads and commits all that was appended before the call
  * @param controller {@link io.freshet.metadata.ClusterController#handOver} in this registration's name
- * @param moving is told before and after appends have to wait
+ * @param moving notified before and after appends have to wait
  * @param executor one thread, the writer of the hand-overs' state
  */
 public record HandOverParts(
         Ownership ownership,
-        Supplier<List<MoveWish>> wishes,
-        LongSupplier wishesVersion,
+        Supplier<List<PendingReassignment>> pendingReassignments,
+        LongSupplier reassignmentsVersion,
         Supplier<MetadataImage> image,
         Function<TopicPartition, Optional<? extends MovablePartition>> open,
         Supplier<CompletableFuture<Void>> upload,

@@ -6,7 +6,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One round of hand-overs: uploads what the partitions have while they go on, stops them, uploads the little that has come since, and
- * gives them away with one command.
+ * One round of hand-overs. It uploads the partitions' records while appends continue, parks the partitions, uploads the remainder, and
+ * transfers them with one command.
  *
- * <p>Safety: the command is sent only for partitions that take no appends and have acknowledged and committed all that they
- * took. They take appends again only when it is certain that the command was not, and never will be, done: it was refused, or the
- * leader epoch that it names is over. All steps run on the executor.
+ * <p>Safety: the command is sent only for partitions that accept no appends and have acknowledged and committed all earlier ones. They
+ * accept appends again only when it is certain that the command was not applied and never will be: it was rejected, or its leader epoch has
+ * ended. All steps run on the executor.
  */
 final class HandOverRound {
     private static final Logger LOG = LoggerFactory.getLogger(HandOverRound.class);
@@ -37,7 +37,7 @@ final class HandOverRound {
     /** From the stop of the partitions on: until the command is sent, and until those who wait for them are sent away. */
     static final long PARK_MS = 1_000;
 
-    /** For the command. Without an answer in that time it counts as lost. */
+    /** The command timeout. A command without a response by then is considered lost. */
     static final long COMMAND_MS = 2_000;
 
     /** Between looks at partitions that are not settled, and between tries to learn an outcome. */
@@ -47,25 +47,25 @@ final class HandOverRound {
 
     private final HandOverParts parts;
     private final HandOverMeters meters;
-    private final BiPredicate<Set<MoveWish>, Leaving> isWished;
+    private final BiPredicate<Set<PendingReassignment>, OutgoingPartition> isReassignmentPending;
     private final BooleanSupplier isClosed;
-    private List<Leaving> parked = List.of();
+    private List<OutgoingPartition> parked = List.of();
     private int waitedFor;
     private long parkedAtNs;
     private @Nullable FreshetException failure;
 
     /**
-     * @param isWished whether a partition is still to go where the round would move it
+     * @param isReassignmentPending whether a partition is still to go where the round would move it
      * @param isClosed whether the broker stops
      */
     HandOverRound(
             HandOverParts parts,
             HandOverMeters meters,
-            BiPredicate<Set<MoveWish>, Leaving> isWished,
+            BiPredicate<Set<PendingReassignment>, OutgoingPartition> isReassignmentPending,
             BooleanSupplier isClosed) {
         this.parts = parts;
         this.meters = meters;
-        this.isWished = isWished;
+        this.isReassignmentPending = isReassignmentPending;
         this.isClosed = isClosed;
     }
 
@@ -78,7 +78,7 @@ final class HandOverRound {
     record Outcome(int moved, @Nullable FreshetException failure) {}
 
     /** Call it once, on the executor. */
-    CompletableFuture<Outcome> run(List<Leaving> leaving) {
+    CompletableFuture<Outcome> run(List<OutgoingPartition> leaving) {
         if (areSettled(leaving)) {
             return parkAndMove(leaving);
         }
@@ -89,11 +89,11 @@ final class HandOverRound {
                 .thenComposeAsync(uploaded -> parkAndMove(leaving), parts.executor());
     }
 
-    private static boolean areSettled(List<Leaving> leaving) {
+    private static boolean areSettled(List<OutgoingPartition> leaving) {
         return leaving.stream().allMatch(one -> one.partition().isSettled());
     }
 
-    private CompletableFuture<Outcome> parkAndMove(List<Leaving> leaving) {
+    private CompletableFuture<Outcome> parkAndMove(List<OutgoingPartition> leaving) {
         requireOpen();
         parkedAtNs = parts.clock().nanoTime();
         waitedFor = leaving.size();
@@ -125,9 +125,9 @@ final class HandOverRound {
         }
     }
 
-    /** Requests for partitions that are still parked are answered: the client may ask another broker, or come back. */
+    /** Rejects requests for partitions that are still parked, so that clients can retry here or on another broker. */
     private void keepNobodyWaiting() {
-        parked.forEach(one -> one.partition().refuseParked());
+        parked.forEach(one -> one.partition().rejectParked());
         parts.moving().end(waitedFor);
         waitedFor = 0;
     }
@@ -164,10 +164,13 @@ final class HandOverRound {
     }
 
     private CompletableFuture<Outcome> move() {
-        Set<MoveWish> wishes = new HashSet<>(parts.wishes().get());
-        List<Leaving> going = new ArrayList<>();
-        for (Leaving one : parked) {
-            if (!isClosed.getAsBoolean() && one.partition().isSettled() && isWished.test(wishes, one)) {
+        Set<PendingReassignment> pendingReassignments =
+                new HashSet<>(parts.pendingReassignments().get());
+        List<OutgoingPartition> going = new ArrayList<>();
+        for (OutgoingPartition one : parked) {
+            if (!isClosed.getAsBoolean()
+                    && one.partition().isSettled()
+                    && isReassignmentPending.test(pendingReassignments, one)) {
                 going.add(one);
             } else {
                 unpark(one);
@@ -177,20 +180,20 @@ final class HandOverRound {
             return CompletableFuture.completedFuture(new Outcome(0, failure));
         }
         return withinCommandTime(parts.controller()
-                        .apply(going.stream().map(Leaving::handOver).toList()))
+                        .apply(going.stream().map(OutgoingPartition::handOver).toList()))
                 .handleAsync(
-                        (moved, error) -> error == null ? answered(going, moved) : failed(going, error),
+                        (moved, error) -> error == null ? onResponse(going, moved) : failed(going, error),
                         parts.executor())
                 .thenCompose(next -> next);
     }
 
-    private void unpark(Leaving one) {
+    private void unpark(OutgoingPartition one) {
         one.partition().unpark();
         meters.unparked.increment();
     }
 
     /** What has moved was closed before this: the command's effect is applied here. */
-    private CompletableFuture<Outcome> answered(List<Leaving> going, List<Boolean> moved) {
+    private CompletableFuture<Outcome> onResponse(List<OutgoingPartition> going, List<Boolean> moved) {
         int count = 0;
         for (int i = 0; i < going.size(); i++) {
             if (moved.get(i)) {
@@ -203,7 +206,7 @@ final class HandOverRound {
         return CompletableFuture.completedFuture(new Outcome(count, failure));
     }
 
-    private CompletableFuture<Outcome> failed(List<Leaving> going, Throwable error) {
+    private CompletableFuture<Outcome> failed(List<OutgoingPartition> going, Throwable error) {
         FreshetException cause = FreshetException.of(error);
         failure = cause;
         switch (cause.kind()) {
@@ -211,7 +214,7 @@ final class HandOverRound {
                 going.forEach(this::unpark);
                 return CompletableFuture.completedFuture(new Outcome(0, cause));
             }
-            case FENCED -> { // others may lead all that this process did; it ends, or registers anew
+            case FENCED -> { // others may lead all of its partitions; this process exits or re-registers
                 return CompletableFuture.completedFuture(new Outcome(0, cause));
             }
             default -> {
@@ -228,12 +231,11 @@ final class HandOverRound {
     }
 
     /**
-     * Makes sure of the outcome. A command that was lost may still be on its way, so it is not enough to look: what this broker
-     * seems to lead yet it takes anew, under a new leader epoch. Then the lost command is void, and the partitions are opened
-     * again.
+     * Resolves an unknown outcome. A lost command may still be in flight, so reading the metadata is not enough. This broker takes the
+     * partitions that it still appears to lead under a new leader epoch, which invalidates the lost command and reopens them.
      */
-    private CompletableFuture<Outcome> takeBack(List<Leaving> going, int attempt) {
-        List<Leaving> undecided =
+    private CompletableFuture<Outcome> takeBack(List<OutgoingPartition> going, int attempt) {
+        List<OutgoingPartition> undecided =
                 going.stream().filter(one -> isOpenHere(one.partition())).toList();
         if (undecided.isEmpty()) {
             int moved = (int) going.stream().filter(this::isLedByTarget).count();
@@ -266,7 +268,7 @@ final class HandOverRound {
         return registration != null && registration.leaderEpoch == partition.leaderEpoch();
     }
 
-    private boolean isLedByTarget(Leaving one) {
+    private boolean isLedByTarget(OutgoingPartition one) {
         var topic = parts.image().get().topics().getTopic(one.partition().id().topicId());
         var registration = topic == null
                 ? null

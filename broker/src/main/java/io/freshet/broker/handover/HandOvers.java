@@ -7,7 +7,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fulfils wishes for partitions that this broker leads, many in one round, one round at a time. A round that fails is tried
- * again after a pause that grows. The executor's thread is the single writer; the metadata thread and the scheduler only ask it
- * to look.
+ * Executes the pending reassignments of partitions that this broker leads, in batches, one round at a time. A failed round is retried with
+ * increasing backoff. The executor's thread is the single writer; the metadata thread and the scheduler only trigger checks.
  */
 public final class HandOvers implements MetadataNode.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HandOvers.class);
-    private static final long LOOK_PERIOD_MS = 250;
+    private static final long CHECK_PERIOD_MS = 250;
     private static final Backoff BACKOFF = new Backoff(500, 15_000);
 
     /** What one round moves at most: a bound on its commit and its command. */
@@ -39,11 +38,11 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
 
     private final HandOverParts parts;
     private final HandOverMeters meters;
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
     private final Scheduler.Cancellable looks;
     private volatile boolean closed;
     private volatile long seenVersion = Long.MIN_VALUE;
-    /** Wishes for partitions of this broker are left that no round has taken. */
+    /** Whether this broker's partitions have pending reassignments that no round has included yet. */
     private volatile boolean isMoreToDo;
 
     private boolean isRunning;
@@ -53,31 +52,31 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
     public HandOvers(HandOverParts parts) {
         this.parts = parts;
         this.meters = new HandOverMeters(parts.meters());
-        this.looks = parts.scheduler().scheduleRepeatedly(LOOK_PERIOD_MS, this::lookIfDue);
+        this.looks = parts.scheduler().scheduleRepeatedly(CHECK_PERIOD_MS, this::checkIfDue);
     }
 
     @Override
     public void onChange(MetadataDelta delta, MetadataImage image) {
-        lookIfDue();
+        checkIfDue();
     }
 
-    private void lookIfDue() {
-        if (isMoreToDo || parts.wishesVersion().getAsLong() != seenVersion) {
-            look();
+    private void checkIfDue() {
+        if (isMoreToDo || parts.reassignmentsVersion().getAsLong() != seenVersion) {
+            check();
         }
     }
 
-    private void look() {
-        if (closed || !isLooking.compareAndSet(false, true)) {
+    private void check() {
+        if (closed || !isChecking.compareAndSet(false, true)) {
             return;
         }
         try {
             parts.executor().execute(() -> {
-                isLooking.set(false);
+                isChecking.set(false);
                 startRound();
             });
         } catch (RejectedExecutionException e) {
-            isLooking.set(false); // the periodic look tries again
+            isChecking.set(false); // the periodic look tries again
         }
     }
 
@@ -85,41 +84,41 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         if (closed || isRunning || isPaused) {
             return;
         }
-        seenVersion = parts.wishesVersion().getAsLong();
-        List<Leaving> leaving = leaving();
+        seenVersion = parts.reassignmentsVersion().getAsLong();
+        List<OutgoingPartition> leaving = leaving();
         if (leaving.isEmpty()) {
             return;
         }
         isRunning = true;
-        new HandOverRound(parts, meters, this::isWished, () -> closed)
+        new HandOverRound(parts, meters, this::isReassignmentPending, () -> closed)
                 .run(leaving)
                 .whenCompleteAsync((outcome, error) -> ended(leaving.size(), outcome, error), parts.executor());
     }
 
-    /** The open partitions that are wished elsewhere, and can go there. */
-    private List<Leaving> leaving() {
+    /** The open partitions that have a pending reassignment and can move to its target. */
+    private List<OutgoingPartition> leaving() {
         MetadataImage image = parts.image().get();
-        List<Leaving> found = new ArrayList<>();
+        List<OutgoingPartition> found = new ArrayList<>();
         boolean isMore = false;
-        for (MoveWish wish : parts.wishes().get()) {
-            TopicImage topic = image.topics().getTopic(wish.topicId());
+        for (PendingReassignment reassignment : parts.pendingReassignments().get()) {
+            TopicImage topic = image.topics().getTopic(reassignment.topicId());
             PartitionRegistration registration =
-                    topic == null ? null : topic.partitions().get(wish.partition());
+                    topic == null ? null : topic.partitions().get(reassignment.partition());
             if (topic == null
                     || registration == null
-                    || wish.targetBrokerId() == parts.ownership().brokerId()
+                    || reassignment.targetBrokerId() == parts.ownership().brokerId()
                     || !parts.ownership().owns(image, registration)) {
                 continue;
             }
             Optional<? extends MovablePartition> open =
-                    parts.open().apply(new TopicPartition(topic.name(), wish.partition()));
+                    parts.open().apply(new TopicPartition(topic.name(), reassignment.partition()));
             boolean canGo = found.size() < MAX_PARTITIONS
                     && open.isPresent()
-                    && open.get().id().topicId().equals(wish.topicId())
+                    && open.get().id().topicId().equals(reassignment.topicId())
                     && open.get().leaderEpoch() == registration.leaderEpoch
-                    && canTake(image, wish.targetBrokerId());
+                    && canTake(image, reassignment.targetBrokerId());
             if (canGo) {
-                found.add(new Leaving(open.get(), wish.targetBrokerId()));
+                found.add(new OutgoingPartition(open.get(), reassignment.targetBrokerId()));
             } else {
                 isMore = true;
             }
@@ -133,8 +132,11 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         return target != null && !target.fenced() && !target.inControlledShutdown();
     }
 
-    /** Whether the wish still stands, its target can take the partition, and this broker leads it as the round found it. */
-    private boolean isWished(Set<MoveWish> wishes, Leaving leaving) {
+    /**
+     * Whether the reassignment is still pending, its target can accept the partition, and this broker's leadership is unchanged in this
+     * round.
+     */
+    private boolean isReassignmentPending(Set<PendingReassignment> pendingReassignments, OutgoingPartition leaving) {
         MetadataImage image = parts.image().get();
         MovablePartition partition = leaving.partition();
         TopicImage topic = image.topics().getTopic(partition.id().topicId());
@@ -144,8 +146,8 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
                 && registration.leaderEpoch == partition.leaderEpoch()
                 && parts.ownership().owns(image, registration)
                 && canTake(image, leaving.targetBrokerId())
-                && wishes.contains(
-                        new MoveWish(partition.id().topicId(), partition.id().partition(), leaving.targetBrokerId()));
+                && pendingReassignments.contains(new PendingReassignment(
+                        partition.id().topicId(), partition.id().partition(), leaving.targetBrokerId()));
     }
 
     private void ended(int wanted, HandOverRound.@Nullable Outcome outcome, @Nullable Throwable error) {
@@ -160,7 +162,7 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         if (failure == null && moved > 0) {
             failures = 0;
             LOG.info("Handed over {} of {} partitions", moved, wanted);
-            look();
+            check();
             return;
         }
         long pauseMs = BACKOFF.delayMs(++failures);
@@ -187,7 +189,7 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         }
     }
 
-    /** Begins no more rounds; one under way ends at its next step. */
+    /** Starts no more rounds. A round in progress stops at its next step. */
     @Override
     public void close() {
         closed = true;

@@ -2,8 +2,8 @@
 package io.freshet.broker.http;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.freshet.broker.authentication.PasswordLogins.Account;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.authentication.PasswordAuthenticator.Account;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.FreshetException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -42,7 +42,7 @@ record AccessToken(Claims claims, String encodedClaims, String signature) {
             long expiresAtMs,
             long authenticatedAtMs) {
         String encode() {
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(Question.encode(this));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(PeerRequest.encode(this));
         }
     }
 
@@ -59,7 +59,7 @@ record AccessToken(Claims claims, String encodedClaims, String signature) {
         }
         try {
             Claims claims =
-                    Question.decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(parts[1])), Claims.class);
+                    PeerRequest.decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(parts[1])), Claims.class);
             return claims == null || claims.sub == null
                     ? Optional.empty()
                     : Optional.of(new AccessToken(claims, parts[1], parts[2]));

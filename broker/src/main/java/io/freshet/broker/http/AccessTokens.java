@@ -3,10 +3,10 @@ package io.freshet.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.freshet.broker.authentication.PasswordLogins.Account;
+import io.freshet.broker.authentication.PasswordAuthenticator.Account;
 import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.http.AccessToken.Claims;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -56,7 +56,7 @@ final class AccessTokens {
     record Cluster(
             int nodeId,
             Function<Account, Optional<byte[]>> credentials,
-            BiFunction<Integer, Question, CompletableFuture<Boolean>> brokers) {}
+            BiFunction<Integer, PeerRequest, CompletableFuture<Boolean>> brokers) {}
 
     AccessTokens(HttpTokenSettings settings, Cluster cluster, Clock clock, Randomness randomness) {
         this.settings = settings;
@@ -120,9 +120,9 @@ final class AccessTokens {
                     ErrorKind.THROTTLED, "Too many concurrent authentication attempts; retry in a second"));
         }
         // A proof of the credential under a forged signature would let its forger guess the password offline.
-        return ask(signer, token, NO_CREDENTIAL)
+        return query(signer, token, NO_CREDENTIAL)
                 .thenCompose(isGenuine ->
-                        isGenuine ? ask(signer, token, credential.get()) : CompletableFuture.completedFuture(false))
+                        isGenuine ? query(signer, token, credential.get()) : CompletableFuture.completedFuture(false))
                 .handle((isConfirmed, error) -> {
                     confirmations.release(signer);
                     if (error != null) {
@@ -135,17 +135,17 @@ final class AccessTokens {
                 });
     }
 
-    private CompletableFuture<Boolean> ask(int signer, AccessToken token, byte[] credential) {
-        Question question = new Question(
+    private CompletableFuture<Boolean> query(int signer, AccessToken token, byte[] credential) {
+        PeerRequest peerRequest = new PeerRequest(
                 CONFIRM, Map.of("unsigned", token.withoutSignature(), "proof", proof(token.signature(), credential)));
-        return CompletableFuture.completedFuture(question)
+        return CompletableFuture.completedFuture(peerRequest)
                 .thenCompose(request -> cluster.brokers.apply(signer, request));
     }
 
     /** Whether another broker has a token that this one signed, and the same credential for it if the proof includes one. */
-    boolean confirm(Question question) {
-        String proof = question.parameters().getOrDefault("proof", "");
-        return AccessToken.parse(question.parameters().getOrDefault("unsigned", ""))
+    boolean confirm(PeerRequest request) {
+        String proof = request.parameters().getOrDefault("proof", "");
+        return AccessToken.parse(request.parameters().getOrDefault("unsigned", ""))
                 .flatMap(token -> cluster.credentials.apply(token.account()).filter(credential -> {
                     String signature = hmac(key, token.encodedClaims(), credential);
                     return isEqual(proof, proof(signature, NO_CREDENTIAL))

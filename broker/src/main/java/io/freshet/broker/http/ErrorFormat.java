@@ -4,8 +4,8 @@ package io.freshet.broker.http;
 import io.freshet.broker.config.Secrets;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.http.WebReply;
 import io.freshet.http.WebRequest;
+import io.freshet.http.WebResponse;
 import java.util.Map;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.slf4j.LoggerFactory;
@@ -16,12 +16,12 @@ public interface ErrorFormat {
     /** {@code {"error": message}}. */
     ErrorFormat JSON = (status, message) -> HttpRoutes.json(status, Map.of("error", message));
 
-    WebReply reply(int status, String message);
+    WebResponse response(int status, String message);
 
     /** The response to a request that failed. Errors of the server are logged, and the details of a bug are not returned. */
-    default WebReply replyTo(WebRequest request, Throwable error) {
+    default WebResponse replyTo(WebRequest request, Throwable error) {
         if (FreshetException.unwrap(error) instanceof AuthorizerNotReadyException) {
-            return reply(503, "ACLs are still loading; retry");
+            return response(503, "ACLs are still loading; retry");
         }
         FreshetException failure = FreshetException.of(error);
         int status = status(failure.kind());
@@ -29,7 +29,7 @@ public interface ErrorFormat {
             LoggerFactory.getLogger(ErrorFormat.class)
                     .error("HTTP {} {} failed", request.method(), request.path().replaceAll("\\p{Cntrl}", "?"), error);
         }
-        return reply(
+        return response(
                 status,
                 failure.kind() == ErrorKind.INTERNAL
                         ? "Internal error; see the server log"

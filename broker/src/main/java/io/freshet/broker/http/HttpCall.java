@@ -20,19 +20,19 @@ public final class HttpCall {
     }
 
     /** @throws io.freshet.common.FreshetException UNAVAILABLE until the node has loaded its metadata */
-    public Viewer viewer() {
-        return gate.viewer(request);
+    public HttpPermissions permissions() {
+        return gate.permissions(request);
     }
 
     /** The permissions for changes: a sender who has not authenticated has those of {@code User:ANONYMOUS}. */
-    public Viewer writer() {
-        Viewer viewer = viewer();
-        if (viewer.caller() != null) {
-            return viewer;
+    public HttpPermissions writer() {
+        HttpPermissions permissions = permissions();
+        if (permissions.caller() != null) {
+            return permissions;
         }
         String name = request.method() + " " + request.path();
-        return new Viewer(
-                new HttpCaller(KafkaPrincipal.ANONYMOUS, request.visitor().address(), name), viewer.rights());
+        return new HttpPermissions(
+                new HttpCaller(KafkaPrincipal.ANONYMOUS, request.client().address(), name), permissions.permissions());
     }
 
     /** A variable of the route's path template. */

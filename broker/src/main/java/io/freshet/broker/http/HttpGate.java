@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.config.HttpTokenSettings;
-import io.freshet.broker.http.Logins.Authenticated;
+import io.freshet.broker.http.HttpAuthenticator.Authenticated;
 import io.freshet.broker.http.Permission.Authentication;
+import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
-import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
-import io.freshet.http.Visitor;
+import io.freshet.http.RemoteClient;
 import io.freshet.http.WebGate;
-import io.freshet.http.WebGate.Passage;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebGate.Decision;
 import io.freshet.http.WebRequest;
+import io.freshet.http.WebResponse;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.SaslMechanisms.Identity;
 import java.net.InetAddress;
@@ -53,7 +53,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
             "Authenticate as a Kafka user: log in to the console, use curl -u USER or --command-config FILE,"
                     + " or set credential=USER:PASSWORD in an Iceberg client";
 
-    private final HttpLogin login;
+    private final HttpAuthenticationMode authenticationMode;
     private final Parts parts;
     private final Sessions sessions;
     private final Sessions headers;
@@ -78,19 +78,19 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
             Scheduler scheduler,
             Randomness randomness,
             @Nullable HttpTls tls) {
-        private boolean asksForCertificates() {
-            return tls != null && tls.asksForCertificates();
+        private boolean requestsCertificates() {
+            return tls != null && tls.requestsCertificates();
         }
     }
 
-    /** @param logins null where nobody is asked for a login */
-    private record Served(@Nullable Logins logins, Rights rights) {}
+    /** @param authenticator null if the listener does not authenticate users */
+    private record Served(@Nullable HttpAuthenticator authenticator, Permissions permissions) {}
 
     /** Failures are counted and audited per address. A check does not serve requests that arrive after a credential has changed. */
     private record Check(String headerHash, InetAddress address, long credentialChanges) {}
 
-    public HttpGate(HttpLogin login, Parts parts) {
-        this.login = login;
+    public HttpGate(HttpAuthenticationMode authenticationMode, Parts parts) {
+        this.authenticationMode = authenticationMode;
         this.parts = parts;
         this.sessions = new Sessions(IDLE_MS, LONGEST_MS, parts.clock);
         this.headers = new Sessions(HEADER_MS, HEADER_MS, parts.clock);
@@ -98,34 +98,36 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     }
 
     /** Starts to serve data, to the users that {@code mechanisms} authenticate. */
-    public void serve(HttpMechanisms mechanisms, HttpTokenSettings tokenSettings, Rights rights) {
-        boolean worksInConsole = !mechanisms.passwords().isEmpty() || parts.asksForCertificates();
-        boolean isAsked = switch (login) {
+    public void serve(HttpMechanisms mechanisms, HttpTokenSettings tokenSettings, Permissions permissions) {
+        boolean worksInConsole = !mechanisms.passwords().isEmpty() || parts.requestsCertificates();
+        boolean isAsked = switch (authenticationMode) {
             case AUTO -> worksInConsole;
             case REQUIRED -> true;
             case ALL -> worksInConsole || !mechanisms.bearers().isEmpty();
             case NONE -> false;
         };
         AccessTokens.Cluster cluster =
-                new AccessTokens.Cluster(parts.nodeId, mechanisms.passwords()::credential, this::askBroker);
+                new AccessTokens.Cluster(parts.nodeId, mechanisms.passwords()::credential, this::queryBroker);
         AccessTokens tokens = new AccessTokens(tokenSettings, cluster, parts.clock, parts.randomness);
-        served = new Served(isAsked ? new Logins(mechanisms, tokens, parts.clock, parts.scheduler) : null, rights);
+        served = new Served(
+                isAsked ? new HttpAuthenticator(mechanisms, tokens, parts.clock, parts.scheduler) : null, permissions);
     }
 
     /** Lets this broker and the others confirm each other's access tokens. */
-    public void connect(Peers brokers, QuestionRouter questions) {
+    public void connect(Peers brokers, PeerRequestRouter peerRequests) {
         peers = brokers;
-        questions.add(
+        peerRequests.add(
                 AccessTokens.CONFIRM,
-                question -> CompletableFuture.completedFuture(
-                        logins().filter(logins -> logins.confirm(question)).isPresent()));
+                request -> CompletableFuture.completedFuture(authenticator()
+                        .filter(authenticator -> authenticator.confirm(request))
+                        .isPresent()));
     }
 
-    private CompletableFuture<Boolean> askBroker(int brokerId, Question question) {
+    private CompletableFuture<Boolean> queryBroker(int brokerId, PeerRequest request) {
         Peers brokers = peers;
         return brokers == null
                 ? CompletableFuture.failedFuture(stillStarting())
-                : brokers.ask(brokerId, question, Boolean.class);
+                : brokers.query(brokerId, request, Boolean.class);
     }
 
     /**
@@ -133,75 +135,76 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
      *
      * @throws FreshetException UNAVAILABLE until the node has loaded its metadata
      */
-    Optional<Logins> logins() {
+    Optional<HttpAuthenticator> authenticator() {
         Served now = served;
         if (now == null) {
             throw stillStarting();
         }
-        return Optional.ofNullable(now.logins);
+        return Optional.ofNullable(now.authenticator);
     }
 
     /** Whether users log in here. */
-    public boolean asksForLogin() {
+    public boolean requiresAuthentication() {
         Served now = served;
-        return now != null && now.logins != null;
+        return now != null && now.authenticator != null;
     }
 
     /** Whether data is served without authentication. False until the node serves data at all. */
     public boolean isAnonymous() {
         Served now = served;
-        return now != null && now.logins == null;
+        return now != null && now.authenticator == null;
     }
 
     /** The gate of a route. Denied requests get a response in the route's error format. */
     WebGate requiring(Permission permission, ErrorFormat errors) {
         if (permission.authentication() == Authentication.NONE
-                || (permission.authentication() == Authentication.METRICS && login != HttpLogin.ALL)) {
+                || (permission.authentication() == Authentication.METRICS
+                        && authenticationMode != HttpAuthenticationMode.ALL)) {
             return WebGate.OPEN;
         }
         return request -> admit(request, permission, errors);
     }
 
-    private CompletionStage<Passage> admit(WebRequest request, Permission permission, ErrorFormat errors) {
+    private CompletionStage<Decision> admit(WebRequest request, Permission permission, ErrorFormat errors) {
         Served now = served;
         if (now == null) {
             return rejected(request, errors.replyTo(request, stillStarting()));
         }
-        Logins logins = now.logins;
-        if (logins == null) {
+        HttpAuthenticator authenticator = now.authenticator;
+        if (authenticator == null) {
             return permission.authentication() == Authentication.METRICS
                     ? rejected(
                             request,
-                            errors.reply(
+                            errors.response(
                                     403,
                                     "http.login=all requires authentication, but this node has no password listener"))
                     : CompletableFuture.completedFuture(authorize(request, permission, errors));
         }
         boolean isOptional = permission.authentication() == Authentication.OPTIONAL;
-        return user(logins, request).handle((user, error) -> {
+        return user(authenticator, request).handle((user, error) -> {
             if (error != null) {
                 // A proxy may add its own token to every request, which must not hide the console's login page.
                 return isOptional && bearerToken(request).isPresent()
                         ? authorize(request, permission, errors)
-                        : new Passage(request, GateReplies.loginFailure(request, errors, error));
+                        : new Decision(request, GateResponses.authenticationFailure(request, errors, error));
             }
             if (user.isEmpty() && !isOptional) {
-                return new Passage(request, GateReplies.login(request, errors, ADVICE));
+                return new Decision(request, GateResponses.authenticationRequired(request, errors, ADVICE));
             }
             return authorize(user.map(request::from).orElse(request), permission, errors);
         });
     }
 
-    private static CompletionStage<Passage> rejected(WebRequest request, WebReply response) {
-        return CompletableFuture.completedFuture(new Passage(request, response));
+    private static CompletionStage<Decision> rejected(WebRequest request, WebResponse response) {
+        return CompletableFuture.completedFuture(new Decision(request, response));
     }
 
-    private Passage authorize(WebRequest request, Permission permission, ErrorFormat errors) {
+    private Decision authorize(WebRequest request, Permission permission, ErrorFormat errors) {
         try {
             permission.check().require(new HttpCall(request, this));
-            return Passage.of(request);
+            return Decision.of(request);
         } catch (RuntimeException e) {
-            return new Passage(request, errors.replyTo(request, e));
+            return new Decision(request, errors.replyTo(request, e));
         }
     }
 
@@ -210,24 +213,24 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     }
 
     /** In order of precedence: HTTP Basic, a console session, a bearer token, a client certificate. */
-    private CompletableFuture<Optional<KafkaPrincipal>> user(Logins logins, WebRequest request) {
+    private CompletableFuture<Optional<KafkaPrincipal>> user(HttpAuthenticator authenticator, WebRequest request) {
         String header = request.header("Authorization").orElse("");
-        InetAddress address = request.visitor().address();
+        InetAddress address = request.client().address();
         if (Credentials.isBasic(header)) {
             return cached(
                     header,
                     address,
-                    () -> logins.withPassword(Credentials.ofBasic(header).readings(), address));
+                    () -> authenticator.withPassword(Credentials.ofBasic(header).readings(), address));
         }
         Optional<KafkaPrincipal> session =
                 SessionCookie.of(request, parts.nodeId).flatMap(sessions::find);
         if (session.isPresent()) {
             return CompletableFuture.completedFuture(session);
         }
-        Optional<KafkaPrincipal> certificate = userOfCertificate(request.visitor());
+        Optional<KafkaPrincipal> certificate = userOfCertificate(request.client());
         return bearerToken(request)
-                .filter(token -> certificate.isEmpty() || logins.validates(token))
-                .map(token -> cached(header, address, () -> logins.withToken(token, address)))
+                .filter(token -> certificate.isEmpty() || authenticator.validates(token))
+                .map(token -> cached(header, address, () -> authenticator.withToken(token, address)))
                 .orElseGet(() -> CompletableFuture.completedFuture(certificate));
     }
 
@@ -278,35 +281,36 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
         }
     }
 
-    private Optional<KafkaPrincipal> userOfCertificate(Visitor visitor) {
-        return parts.tls == null || visitor.tls() == null
+    private Optional<KafkaPrincipal> userOfCertificate(RemoteClient client) {
+        return parts.tls == null || client.tls() == null
                 ? Optional.empty()
-                : parts.tls.user(visitor.address(), visitor.tls());
+                : parts.tls.user(client.address(), client.tls());
     }
 
     /** The permissions of an admitted request's sender. */
-    Viewer viewer(WebRequest request) {
+    HttpPermissions permissions(WebRequest request) {
         Served now = served;
-        Visitor visitor = request.visitor();
+        RemoteClient client = request.client();
         if (now == null) {
             throw stillStarting();
         }
-        return visitor.user() instanceof KafkaPrincipal user
-                ? new Viewer(
-                        new HttpCaller(user, visitor.address(), request.method() + " " + request.path()), now.rights)
-                : new Viewer(null, now.rights);
+        return client.user() instanceof KafkaPrincipal user
+                ? new HttpPermissions(
+                        new HttpCaller(user, client.address(), request.method() + " " + request.path()),
+                        now.permissions)
+                : new HttpPermissions(null, now.permissions);
     }
 
     /** Begins a session; its secret is for the visitor only. */
-    CompletableFuture<String> begin(String user, String password, Visitor visitor) {
+    CompletableFuture<String> begin(String user, String password, RemoteClient client) {
         Served now = served;
-        if (now == null || now.logins == null) {
+        if (now == null || now.authenticator == null) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.INVALID,
                     "Authentication is not enabled on this listener; see docs/guides/http-security.md"));
         }
-        return now.logins
-                .withPassword(List.of(new Credentials(user, password)), visitor.address())
+        return now.authenticator
+                .withPassword(List.of(new Credentials(user, password)), client.address())
                 .thenApply(caller -> begin(user, caller.identity()));
     }
 
@@ -324,7 +328,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
         return parts.randomness.nextUuid().toString() + parts.randomness.nextUuid();
     }
 
-    /** A user whose password was changed, or who was removed, logs in anew. */
+    /** A user that was removed or whose password changed must authenticate again. */
     @Override
     public void onChange(MetadataDelta delta, MetadataImage image) {
         if (delta.scramDelta() != null) {
@@ -342,8 +346,8 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     @Override
     public void close() {
         Served now = served;
-        if (now != null && now.logins != null) {
-            now.logins.close();
+        if (now != null && now.authenticator != null) {
+            now.authenticator.close();
         }
     }
 }

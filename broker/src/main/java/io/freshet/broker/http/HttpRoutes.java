@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.http.Route;
 import io.freshet.http.WebGate;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebResponse;
 import io.freshet.http.WebRoute;
 import io.freshet.http.WebRoutes;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class HttpRoutes {
     /** Serves an authorized request. Must not block. An exception, thrown or in the result, becomes an error response. */
     @FunctionalInterface
     public interface Handler {
-        CompletionStage<WebReply> handle(HttpCall call);
+        CompletionStage<WebResponse> handle(HttpCall call);
     }
 
     private HttpRoutes(WebRoutes router, HttpGate gate, Route.Options options, ErrorFormat errors) {
@@ -51,12 +51,12 @@ public final class HttpRoutes {
         WebRoutes router = new WebRoutes(
                 request -> isComplete.getAsBoolean()
                         ? authenticating.admit(request)
-                        : CompletableFuture.completedFuture(new WebGate.Passage(
+                        : CompletableFuture.completedFuture(new WebGate.Decision(
                                 request, IcebergErrors.formatOf(request).replyTo(request, HttpGate.stillStarting()))),
-                request -> CompletableFuture.completedFuture(ErrorFormat.JSON.reply(
+                request -> CompletableFuture.completedFuture(ErrorFormat.JSON.response(
                         404, "There is no endpoint " + request.path() + "; see docs/reference/http-api.md")));
         router.convertErrorsWith((request, response) -> RegistryRoutes.serves(request)
-                ? RegistryReplies.convert(request, response)
+                ? RegistryResponses.convert(request, response)
                 : IcebergErrors.convert(request, response));
         return new HttpRoutes(router, gate, Route.Options.DEFAULT, ErrorFormat.JSON);
     }
@@ -119,7 +119,7 @@ public final class HttpRoutes {
     }
 
     /** A response with {@code value} as JSON. */
-    public static WebReply json(int status, Object value) {
-        return new WebReply(status, WebReply.JSON, Map.of(), Question.encode(value));
+    public static WebResponse json(int status, Object value) {
+        return new WebResponse(status, WebResponse.JSON, Map.of(), PeerRequest.encode(value));
     }
 }

@@ -6,7 +6,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What the caller of an HTTP route must have. {@link HttpGate} enforces it before the route's handler is called. Handlers that list resources
- * also filter them through the {@link Viewer}.
+ * also filter them through the {@link HttpPermissions}.
  *
  * @param check runs before the body is read, so it sees an empty one
  * @param bodyCheck runs after the body has been read
@@ -60,17 +60,17 @@ public record Permission(Authentication authentication, Check check, Check bodyC
 
     /** {@code operation} on the cluster. */
     public static Permission cluster(AclOperation operation) {
-        return ofHead(call -> call.viewer().requireCluster(operation));
+        return ofHead(call -> call.permissions().requireCluster(operation));
     }
 
     /** {@code operation} on the topic in the path variable {@code {topic}}. */
     public static Permission topic(AclOperation operation) {
-        return ofHead(call -> call.viewer().require(operation, ResourceType.TOPIC, call.variable("topic")));
+        return ofHead(call -> call.permissions().require(operation, ResourceType.TOPIC, call.variable("topic")));
     }
 
     /** {@code operation} on the group in the path variable {@code {group}}. */
     public static Permission group(AclOperation operation) {
-        return ofHead(call -> call.viewer().require(operation, ResourceType.GROUP, call.variable("group")));
+        return ofHead(call -> call.permissions().require(operation, ResourceType.GROUP, call.variable("group")));
     }
 
     /** An authenticated user who passes the checks of both permissions. */

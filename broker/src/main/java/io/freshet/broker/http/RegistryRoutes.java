@@ -4,8 +4,8 @@ package io.freshet.broker.http;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryStore;
-import io.freshet.http.WebReply;
 import io.freshet.http.WebRequest;
+import io.freshet.http.WebResponse;
 import io.freshet.http.WebRoutes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -33,7 +33,7 @@ public final class RegistryRoutes {
     @FunctionalInterface
     public interface Handler {
         /** @param path the decoded segments below the registry's root */
-        CompletionStage<WebReply> handle(HttpCall call, List<String> path);
+        CompletionStage<WebResponse> handle(HttpCall call, List<String> path);
     }
 
     public RegistryRoutes(boolean isBroker) {
@@ -60,7 +60,7 @@ public final class RegistryRoutes {
         add(routes, "/*", 0);
         routes.router()
                 .convertErrorsWith((request, response) ->
-                        PROBES.contains(request.path()) ? response : RegistryReplies.convert(request, response));
+                        PROBES.contains(request.path()) ? response : RegistryResponses.convert(request, response));
         return routes.router();
     }
 
@@ -71,7 +71,7 @@ public final class RegistryRoutes {
 
     private void add(HttpRoutes routes, String template, int rootSegments) {
         routes.withBodyLimit(RegistryStore.MAX_COMMIT_BYTES)
-                .withErrorFormat(RegistryReplies::error)
+                .withErrorFormat(RegistryResponses::error)
                 .add(
                         METHODS,
                         template,

@@ -26,7 +26,7 @@ final class SessionCookie {
 
     /** The header that gives it; an empty secret takes it away. Browsers that came by TLS send it by TLS only. */
     static String header(WebRequest request, int nodeId, String secret) {
-        boolean isSecure = request.visitor().tls() != null
+        boolean isSecure = request.client().tls() != null
                 || request.header("X-Forwarded-Proto")
                         .filter("https"::equalsIgnoreCase)
                         .isPresent()

@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * latest after some more, and with the user's password. Safe for use by many threads.
  */
 final class Sessions {
-    static final int MOST_OF_ONE_USER = 50;
-    private static final int MOST = 10_000;
+    static final int MAX_PER_USER = 50;
+    private static final int MAX_SESSIONS = 10_000;
 
     private final long idleNs;
     private final long longestNs;
@@ -56,10 +56,10 @@ final class Sessions {
                 ? Math.min(longestNs, TimeUnit.MILLISECONDS.toNanos(identity.lifetimeMs()))
                 : longestNs;
         open.values().removeIf(session -> isOver(session, now));
-        if (open.values().stream().filter(session -> session.user.equals(user)).count() >= MOST_OF_ONE_USER) {
+        if (open.values().stream().filter(session -> session.user.equals(user)).count() >= MAX_PER_USER) {
             removeOldest(user);
         }
-        if (open.size() >= MOST) {
+        if (open.size() >= MAX_SESSIONS) {
             open.remove(open.keySet().iterator().next());
         }
         open.put(hash(secret), new Session(user, identity.principal(), now + lifetimeNs, now));

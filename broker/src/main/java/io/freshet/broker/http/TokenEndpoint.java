@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
-import io.freshet.broker.http.Logins.Issued;
+import io.freshet.broker.http.HttpAuthenticator.Issued;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.http.WebReply;
 import io.freshet.http.WebRequest;
+import io.freshet.http.WebResponse;
 import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -38,9 +38,9 @@ public record TokenEndpoint(HttpGate gate) {
                 .post(PATH, OPEN, call -> grant(call.request()));
     }
 
-    private CompletionStage<WebReply> grant(WebRequest request) {
-        Optional<Logins> logins = gate.logins();
-        if (logins.isEmpty()) {
+    private CompletionStage<WebResponse> grant(WebRequest request) {
+        Optional<HttpAuthenticator> authenticator = gate.authenticator();
+        if (authenticator.isEmpty()) {
             return rejected(
                     400,
                     "unauthorized_client",
@@ -49,17 +49,17 @@ public record TokenEndpoint(HttpGate gate) {
         }
         Map<String, String> form = form(request);
         Optional<Credentials> client = client(request, form);
-        InetAddress address = request.visitor().address();
+        InetAddress address = request.client().address();
         return switch (required(form, "grant_type")) {
             case CLIENT_CREDENTIALS ->
                 client.isPresent()
-                        ? respond(logins.get().issue(client.get().readings(), address), 401, "invalid_client")
+                        ? respond(authenticator.get().issue(client.get().readings(), address), 401, "invalid_client")
                         : rejected(
                                 401,
                                 "invalid_client",
                                 "Send a Kafka user's name and password as client_id and client_secret; in Iceberg"
                                         + " clients, set credential=USER:PASSWORD");
-            case TOKEN_EXCHANGE -> exchange(logins.get(), required(form, "subject_token"), client, address);
+            case TOKEN_EXCHANGE -> exchange(authenticator.get(), required(form, "subject_token"), client, address);
             default ->
                 rejected(
                         400,
@@ -69,8 +69,8 @@ public record TokenEndpoint(HttpGate gate) {
     }
 
     /** With the password of the token's user, the exchange starts a new lifetime, even if the token has expired. */
-    private static CompletionStage<WebReply> exchange(
-            Logins logins, String subject, Optional<Credentials> client, InetAddress address) {
+    private static CompletionStage<WebResponse> exchange(
+            HttpAuthenticator authenticator, String subject, Optional<Credentials> client, InetAddress address) {
         if (!AccessToken.isOwn(subject)) {
             return rejected(
                     400,
@@ -79,7 +79,7 @@ public record TokenEndpoint(HttpGate gate) {
                             + " disable per-user sessions in the client");
         }
         if (client.isEmpty()) {
-            return respond(logins.renew(subject, address), 400, "invalid_grant");
+            return respond(authenticator.renew(subject, address), 400, "invalid_grant");
         }
         Optional<String> user = AccessToken.parse(subject).map(AccessToken::user);
         List<Credentials> readings = client.get().readings().stream()
@@ -87,7 +87,7 @@ public record TokenEndpoint(HttpGate gate) {
                 .toList();
         return readings.isEmpty()
                 ? rejected(400, "invalid_grant", "The subject_token was not issued to this client")
-                : respond(logins.issue(readings, address), 401, "invalid_client");
+                : respond(authenticator.issue(readings, address), 401, "invalid_client");
     }
 
     private static Optional<Credentials> client(WebRequest request, Map<String, String> form) {
@@ -129,7 +129,8 @@ public record TokenEndpoint(HttpGate gate) {
         return value;
     }
 
-    private static CompletionStage<WebReply> respond(CompletableFuture<Issued> token, int deniedStatus, String code) {
+    private static CompletionStage<WebResponse> respond(
+            CompletableFuture<Issued> token, int deniedStatus, String code) {
         return token.thenApply(TokenEndpoint::issued).exceptionally(error -> {
             FreshetException failure = FreshetException.of(error);
             String message = String.valueOf(failure.getMessage());
@@ -141,7 +142,7 @@ public record TokenEndpoint(HttpGate gate) {
         });
     }
 
-    private static WebReply issued(Issued token) {
+    private static WebResponse issued(Issued token) {
         Map<String, Object> body = new HashMap<>();
         body.put("access_token", token.text());
         body.put("token_type", "bearer");
@@ -150,17 +151,17 @@ public record TokenEndpoint(HttpGate gate) {
         return HttpRoutes.json(200, body).with("Pragma", "no-cache");
     }
 
-    private static CompletionStage<WebReply> rejected(int status, String code, String description) {
+    private static CompletionStage<WebResponse> rejected(int status, String code, String description) {
         return CompletableFuture.completedFuture(error(status, code, description));
     }
 
-    static WebReply error(int status, String description) {
+    static WebResponse error(int status, String description) {
         String code = status < 500 ? "invalid_request" : status == 503 ? "temporarily_unavailable" : "server_error";
         return error(status, code, description);
     }
 
-    private static WebReply error(int status, String code, String description) {
-        WebReply reply = HttpRoutes.json(status, Map.of("error", code, "error_description", description));
-        return status == 401 ? reply.with("WWW-Authenticate", GateReplies.BASIC_CHALLENGE) : reply;
+    private static WebResponse error(int status, String code, String description) {
+        WebResponse response = HttpRoutes.json(status, Map.of("error", code, "error_description", description));
+        return status == 401 ? response.with("WWW-Authenticate", GateResponses.BASIC_CHALLENGE) : response;
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.lag;
 
+import io.freshet.broker.api.InternalCall;
 import io.freshet.broker.api.InternalGroups;
-import io.freshet.broker.api.OwnCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,18 +27,18 @@ record CoordinatedGroups(GroupCoordinator coordinator) {
     /** Every group but those that share records, which commit no offsets. */
     CompletableFuture<List<Committed>> all() {
         return coordinator
-                .listGroups(new OwnCall(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
+                .listGroups(new InternalCall(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
                 .thenCompose(listed -> {
                     List<ListedGroup> groups = listed.groups().stream()
                             .filter(group ->
                                     typeOf(group) != GroupType.SHARE && !InternalGroups.includes(group.groupId()))
                             .toList();
                     Map<String, Map<TopicPartition, Long>> offsets = new ConcurrentHashMap<>();
-                    CompletableFuture<?>[] asked = groups.stream()
+                    CompletableFuture<?>[] requested = groups.stream()
                             .map(group -> offsetsOf(group.groupId())
                                     .thenAccept(committed -> offsets.put(group.groupId(), committed)))
                             .toArray(CompletableFuture<?>[]::new);
-                    return CompletableFuture.allOf(asked)
+                    return CompletableFuture.allOf(requested)
                             .handle((all, failure) -> failure) // a group that went meanwhile is left out
                             .thenCompose(ignored -> members(groups))
                             .thenApply(members -> together(groups, members, offsets));
@@ -62,15 +62,15 @@ record CoordinatedGroups(GroupCoordinator coordinator) {
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
         return coordinator
-                .fetchOffsets(new OwnCall(ApiKeys.OFFSET_FETCH), all, false)
+                .fetchOffsets(new InternalCall(ApiKeys.OFFSET_FETCH), all, false)
                 .thenApply(CoordinatedGroups::committed);
     }
 
-    private static Map<TopicPartition, Long> committed(OffsetFetchResponseGroup answer) {
-        if (answer.errorCode() != Errors.NONE.code()) {
-            throw Errors.forCode(answer.errorCode()).exception();
+    private static Map<TopicPartition, Long> committed(OffsetFetchResponseGroup response) {
+        if (response.errorCode() != Errors.NONE.code()) {
+            throw Errors.forCode(response.errorCode()).exception();
         }
-        return answer.topics().stream()
+        return response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(partition -> partition.committedOffset() >= 0)
                         .map(partition -> Map.entry(
@@ -82,11 +82,12 @@ record CoordinatedGroups(GroupCoordinator coordinator) {
     private CompletableFuture<Map<String, Integer>> members(List<ListedGroup> groups) {
         Map<String, Integer> counts = new ConcurrentHashMap<>();
         CompletableFuture<?> classic = coordinator
-                .describeGroups(new OwnCall(ApiKeys.DESCRIBE_GROUPS), named(groups, GroupType.CLASSIC))
+                .describeGroups(new InternalCall(ApiKeys.DESCRIBE_GROUPS), named(groups, GroupType.CLASSIC))
                 .thenAccept(described -> described.forEach(
                         group -> counts.put(group.groupId(), group.members().size())));
         CompletableFuture<?> consumer = coordinator
-                .consumerGroupDescribe(new OwnCall(ApiKeys.CONSUMER_GROUP_DESCRIBE), named(groups, GroupType.CONSUMER))
+                .consumerGroupDescribe(
+                        new InternalCall(ApiKeys.CONSUMER_GROUP_DESCRIBE), named(groups, GroupType.CONSUMER))
                 .thenAccept(described -> described.forEach(
                         group -> counts.put(group.groupId(), group.members().size())));
         return CompletableFuture.allOf(classic, consumer).handle((all, failure) -> counts);

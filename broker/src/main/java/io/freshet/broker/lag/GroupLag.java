@@ -19,12 +19,12 @@ public record GroupLag(String group, String type, String state, int members, Lis
     }
 
     /**
-     * One partition.
+     * The lag of one partition.
      *
-     * @param endOffset the high watermark; {@link #UNKNOWN} if its leader did not say
+     * @param endOffset the high watermark; {@link #UNKNOWN} if the leader did not report it
      * @param records offsets from the committed one to the end, as Kafka's tools count; {@link #UNKNOWN} without an end
-     * @param behindMs age of the first record that the group has not read, by the record's own timestamp; 0 if nothing is left to read,
-     *     {@link #UNKNOWN} if that record could not be looked at
+     * @param behindMs age of the group's first unread record, by its timestamp; 0 if there is none, {@link #UNKNOWN} if it could not be
+     *     read
      */
     public record PartitionLag(
             String topic, int partition, long committedOffset, long endOffset, long records, long behindMs) {}

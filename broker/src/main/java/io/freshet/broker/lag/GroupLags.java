@@ -28,8 +28,8 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer groups that this broker coordinates, and how far each is behind. Nothing is measured unless somebody asks; who asks
- * while an answer is being made, or within a second after, gets the same one. Safe for use by many threads.
+ * Measures the lag of the consumer groups that this broker coordinates, on demand only. Calls during a measurement, or within a second
+ * after it, share its result. Thread-safe.
  */
 public final class GroupLags {
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
@@ -41,20 +41,20 @@ public final class GroupLags {
     private final Executor executor;
     private final Clock clock;
     /** Guarded by this object's lock, as is the next one. */
-    private @Nullable CompletableFuture<Answer> newest;
+    private @Nullable CompletableFuture<Snapshot> newest;
 
     private List<GroupLag> last = List.of();
 
-    private record Answer(List<GroupLag> groups, long madeAtNs) {}
+    private record Snapshot(List<GroupLag> groups, long createdAtNs) {}
 
     /**
-     * What the groups' partitions are asked by.
+     * The dependencies for querying the groups' partitions.
      *
-     * @param listener the one on which brokers reach each other
+     * @param listener the inter-broker listener
      * @param local the partitions that this broker leads
-     * @param peers asks the brokers that lead the others
-     * @param isCompacted whether key compaction may remove records of the topic of this name
-     * @param executor for the look at each group: neither the coordinator's threads nor whoever asks should do that
+     * @param peers queries the leaders of the other partitions
+     * @param isCompacted whether log compaction may remove records of the given topic
+     * @param executor inspects each group, which should not run on the coordinator's or the caller's threads
      */
     public record Sources(
             int nodeId,
@@ -75,31 +75,31 @@ public final class GroupLags {
         this.clock = clock;
     }
 
-    /** All groups that this broker coordinates, by name, as they are now. May take some seconds when partitions are slow to answer. */
-    public CompletableFuture<List<GroupLag>> ask() {
-        CompletableFuture<Answer> made;
+    /** The current lag of all groups that this broker coordinates, by name. May take several seconds if partitions respond slowly. */
+    public CompletableFuture<List<GroupLag>> query() {
+        CompletableFuture<Snapshot> created;
         synchronized (this) {
-            CompletableFuture<Answer> known = newest;
+            CompletableFuture<Snapshot> known = newest;
             if (known != null && isGoodEnough(known)) {
-                return known.thenApply(Answer::groups);
+                return known.thenApply(Snapshot::groups);
             }
-            made = new CompletableFuture<>();
-            newest = made;
+            created = new CompletableFuture<>();
+            newest = created;
         }
         measure().whenComplete((found, failure) -> {
             if (failure != null) {
-                made.completeExceptionally(failure);
+                created.completeExceptionally(failure);
                 return;
             }
             synchronized (this) {
                 last = found;
             }
-            made.complete(new Answer(found, clock.nanoTime()));
+            created.complete(new Snapshot(found, clock.nanoTime()));
         });
-        return made.thenApply(Answer::groups);
+        return created.thenApply(Snapshot::groups);
     }
 
-    /** How far somebody is behind who would go on at these offsets, though no group has committed them: as the publisher of a table does. */
+    /** The lag of a reader that resumes at these offsets without a group having committed them, such as a table's publisher. */
     public CompletableFuture<GroupLag> behind(String name, Map<TopicPartition, Long> offsets) {
         return measure(List.of(new Committed(new ListedGroup().setGroupId(name), 0, offsets)))
                 .thenApply(found -> found.get(0));
@@ -119,17 +119,17 @@ public final class GroupLags {
         });
     }
 
-    /** The newest answer that there was; empty before the first. */
+    /** The latest result; empty before the first measurement. */
     public synchronized List<GroupLag> last() {
         return last;
     }
 
-    private boolean isGoodEnough(CompletableFuture<Answer> known) {
+    private boolean isGoodEnough(CompletableFuture<Snapshot> known) {
         if (!known.isDone()) {
             return true;
         }
         return !known.isCompletedExceptionally()
-                && clock.nanoTime() - known.getNow(new Answer(List.of(), 0)).madeAtNs < FRESH_NS;
+                && clock.nanoTime() - known.getNow(new Snapshot(List.of(), 0)).createdAtNs < FRESH_NS;
     }
 
     private CompletableFuture<List<GroupLag>> measure() {

@@ -74,13 +74,13 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
                                         .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
             }
         }
-        List<CompletableFuture<?>> answers = new ArrayList<>();
-        elsewhere.forEach((leader, partitions) -> answers.add(askEnds(leader, partitions, isolation, found)));
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+        List<CompletableFuture<?>> responses = new ArrayList<>();
+        elsewhere.forEach((leader, partitions) -> responses.add(queryEnds(leader, partitions, isolation, found)));
+        return CompletableFuture.allOf(responses.toArray(new CompletableFuture<?>[0]))
                 .handle((all, failure) -> found);
     }
 
-    private CompletableFuture<?> askEnds(
+    private CompletableFuture<?> queryEnds(
             int leader,
             Map<TopicPartition, ListOffsetsPartition> wanted,
             IsolationLevel isolation,
@@ -127,7 +127,7 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
         }
         int leader = leaderOf(partition.topicPartition());
         return nodeOf(leader)
-                .map(node -> ask(node, partition, offset, endOffset))
+                .map(node -> query(node, partition, offset, endOffset))
                 .orElseGet(() -> CompletableFuture.failedFuture(new FreshetException(
                         ErrorKind.UNAVAILABLE, "Partition " + partition + " currently has no leader; retry")));
     }
@@ -147,7 +147,7 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
         }
     }
 
-    private CompletableFuture<FirstRecord> ask(Node leader, TopicIdPartition partition, long offset, long endOffset) {
+    private CompletableFuture<FirstRecord> query(Node leader, TopicIdPartition partition, long offset, long endOffset) {
         FetchRequest.PartitionData wanted =
                 new FetchRequest.PartitionData(partition.topicId(), offset, 0, 1, Optional.empty());
         FetchRequest.Builder request = FetchRequest.Builder.forConsumer(
@@ -156,22 +156,22 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
                 .setMaxBytes(1);
         return peers.send(leader, request).thenApply(response -> {
             FetchResponseData data = ((FetchResponse) response).data();
-            Errors refused = Errors.forCode(data.errorCode());
-            if (refused == Errors.NONE && !data.responses().isEmpty()) {
-                FetchResponseData.PartitionData answer =
+            Errors rejected = Errors.forCode(data.errorCode());
+            if (rejected == Errors.NONE && !data.responses().isEmpty()) {
+                FetchResponseData.PartitionData result =
                         data.responses().get(0).partitions().get(0);
-                refused = Errors.forCode(answer.errorCode());
-                if (refused == Errors.NONE) {
-                    MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(answer);
+                rejected = Errors.forCode(result.errorCode());
+                if (rejected == Errors.NONE) {
+                    MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(result);
                     return records.sizeInBytes() == 0
                             ? FirstRecord.noneBefore(endOffset)
                             : FirstRecord.in(records.batches(), offset);
                 }
             }
-            throw refused == Errors.NONE
+            throw rejected == Errors.NONE
                     ? new FreshetException(
                             ErrorKind.UNAVAILABLE, leader + " returned no data for " + partition + "; retry")
-                    : refused.exception();
+                    : rejected.exception();
         });
     }
 

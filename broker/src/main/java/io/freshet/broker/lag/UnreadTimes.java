@@ -26,9 +26,9 @@ final class UnreadTimes {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnreadTimes.class);
     private static final long COMPACTED_TRUST_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int AT_ONCE = 16;
-    /** So many reads in a row without a record, and the answer waits for the next time. */
+    /** After this many consecutive reads without a record, the result is deferred to the next query. */
     private static final int MAX_READS = 32;
 
     private final PartitionReads reads;
@@ -46,7 +46,7 @@ final class UnreadTimes {
     /** Where a group reads next. */
     record Position(TopicIdPartition partition, long offset) {}
 
-    private record Known(long timestampMs, long endOffset, long lookedAtNs) {}
+    private record Known(long timestampMs, long endOffset, long checkedAtNs) {}
 
     /**
      * The timestamps by position, {@link #NONE} where nothing is left. Those that could not be had within some seconds are missing.
@@ -54,39 +54,39 @@ final class UnreadTimes {
      * @param wanted each with the end offset of its partition
      */
     CompletableFuture<Map<Position, Long>> of(Map<Position, Long> wanted) {
-        Map<Position, Known> answers = new ConcurrentHashMap<>();
+        Map<Position, Known> responses = new ConcurrentHashMap<>();
         Queue<Position> open = new ConcurrentLinkedQueue<>();
         long nowNs = clock.nanoTime();
         wanted.forEach((position, endOffset) -> {
             Known before = known.get(position);
             if (before != null && isStillTrue(before, position, endOffset, nowNs)) {
-                answers.put(position, before);
+                responses.put(position, before);
             } else {
                 open.add(position);
             }
         });
         CompletableFuture<?>[] chains = new CompletableFuture<?>[Math.min(AT_ONCE, open.size())];
         for (int i = 0; i < chains.length; i++) {
-            Chain chain = new Chain(open, wanted, answers, nowNs + PATIENCE_NS);
+            Chain chain = new Chain(open, wanted, responses, nowNs + TIMEOUT_NS);
             chains[i] = chain.done;
             chain.run();
         }
         return CompletableFuture.allOf(chains).thenApply(all -> {
-            known = answers;
-            return timestamps(answers);
+            known = responses;
+            return timestamps(responses);
         });
     }
 
     private boolean isStillTrue(Known before, Position position, long endOffset, long nowNs) {
         return before.timestampMs == NONE
                 ? before.endOffset == endOffset
-                : nowNs - before.lookedAtNs < COMPACTED_TRUST_NS
+                : nowNs - before.checkedAtNs < COMPACTED_TRUST_NS
                         || !isCompacted.test(position.partition().topic());
     }
 
-    private static Map<Position, Long> timestamps(Map<Position, Known> answers) {
+    private static Map<Position, Long> timestamps(Map<Position, Known> responses) {
         Map<Position, Long> timestamps = new HashMap<>();
-        answers.forEach((position, found) -> timestamps.put(position, found.timestampMs));
+        responses.forEach((position, found) -> timestamps.put(position, found.timestampMs));
         return timestamps;
     }
 
@@ -94,14 +94,14 @@ final class UnreadTimes {
     private final class Chain {
         private final Queue<Position> open;
         private final Map<Position, Long> ends;
-        private final Map<Position, Known> answers;
+        private final Map<Position, Known> responses;
         private final long deadlineNs;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-        Chain(Queue<Position> open, Map<Position, Long> ends, Map<Position, Known> answers, long deadlineNs) {
+        Chain(Queue<Position> open, Map<Position, Long> ends, Map<Position, Known> responses, long deadlineNs) {
             this.open = open;
             this.ends = ends;
-            this.answers = answers;
+            this.responses = responses;
             this.deadlineNs = deadlineNs;
         }
 
@@ -127,7 +127,7 @@ final class UnreadTimes {
 
         private void take(Position position, long endOffset, @Nullable Long timestampMs, @Nullable Throwable failure) {
             if (timestampMs != null) {
-                answers.put(position, new Known(timestampMs, endOffset, clock.nanoTime()));
+                responses.put(position, new Known(timestampMs, endOffset, clock.nanoTime()));
             } else {
                 LOG.debug("Failed to look up the first unread record at {}", position, failure);
             }

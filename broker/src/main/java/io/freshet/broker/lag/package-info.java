@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How far consumer groups are behind, in records and in time: {@link io.freshet.broker.lag.GroupLags}. Asked from any thread, answered from
- * threads of the coordinator, of reads and of connections to other brokers; nothing blocks.
+ * Consumer group lag in records and in time: {@link io.freshet.broker.lag.GroupLags}. Queries may come from any thread and complete on
+ * coordinator, read or inter-broker connection threads; nothing blocks.
  */
 @NullMarked
 package io.freshet.broker.lag;

@@ -28,9 +28,9 @@ final class LoadAverages {
     static final long WINDOW_MS = 10_000;
 
     /** Less than that is none: an average never quite gets to zero. */
-    private static final double LEAST_BYTES = 1;
+    private static final double MIN_BYTES = 1;
 
-    private static final double LEAST_REQUESTS = 0.01;
+    private static final double MIN_REQUESTS = 0.01;
 
     private final Clock clock;
     private Map<TopicIdPartition, Average> averages = new HashMap<>();
@@ -158,13 +158,13 @@ final class LoadAverages {
                 return Load.NONE;
             }
             return new Load(
-                    orNone(bytesIn / weight, LEAST_BYTES),
-                    orNone(bytesOut / weight, LEAST_BYTES),
-                    orNone(requests / weight, LEAST_REQUESTS));
+                    orNone(bytesIn / weight, MIN_BYTES),
+                    orNone(bytesOut / weight, MIN_BYTES),
+                    orNone(requests / weight, MIN_REQUESTS));
         }
 
-        private static double orNone(double rate, double least) {
-            return rate < least ? 0 : rate;
+        private static double orNone(double rate, double min) {
+            return rate < min ? 0 : rate;
         }
     }
 }

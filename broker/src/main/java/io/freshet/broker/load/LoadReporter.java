@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the active controller every few seconds what this broker's partitions bear. Scheduler's thread; never blocks. */
+/** Reports the load of this broker's partitions to the active controller every few seconds. Runs on the scheduler; never blocks. */
 public final class LoadReporter implements AutoCloseable {
     /** From one report to the next. */
     public static final long PERIOD_MS = 5_000;
@@ -29,7 +29,7 @@ public final class LoadReporter implements AutoCloseable {
     private final Supplier<? extends Collection<? extends PartitionQueries>> open;
     private final Function<LoadReport, CompletableFuture<Void>> controller;
     private final LoadAverages averages;
-    private final AtomicBoolean isUnanswered = new AtomicBoolean();
+    private final AtomicBoolean isAwaitingResponse = new AtomicBoolean();
     private final Scheduler.Cancellable firstReport;
     private final Scheduler.Cancellable reporting;
 
@@ -62,17 +62,17 @@ public final class LoadReporter implements AutoCloseable {
 
     private void report() {
         averages.sample(open.get());
-        if (!isUnanswered.compareAndSet(false, true)) {
+        if (!isAwaitingResponse.compareAndSet(false, true)) {
             return;
         }
-        CompletableFuture<Void> answer;
+        CompletableFuture<Void> response;
         try {
-            answer = controller.apply(averages.report(self.brokerId(), self.brokerEpoch()));
+            response = controller.apply(averages.report(self.brokerId(), self.brokerEpoch()));
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((done, error) -> {
-            isUnanswered.set(false);
+        response.whenComplete((done, error) -> {
+            isAwaitingResponse.set(false);
             if (error != null) {
                 LOG.debug(
                         "Failed to send a load report: {}",

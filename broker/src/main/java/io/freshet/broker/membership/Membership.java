@@ -6,7 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.CompletableFuture;
@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Heartbeats of one registration, from {@link #start} until it is over or closed. Each answer extends the {@link Lease},
- * counted from the instant at which the heartbeat was sent, which is never later than the one from which the controller
- * counts the session; the lease is a sixth shorter besides, so it ends first though clocks drift and work that has begun
- * takes a moment. State is guarded by this object's lock, held for a few stores.
+ * Sends the heartbeats of one registration, from {@link #start} until it ends or is closed. Each response extends the {@link Lease} from
+ * the time the heartbeat was sent, which is never later than the time from which the controller measures the session. The lease is also one
+ * sixth shorter, so it expires first despite clock drift and work in progress. State is guarded by this object's lock, which is held for
+ * only a few writes.
  */
 public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -30,7 +30,7 @@ public final class Membership implements AutoCloseable {
     private static final long LEAVING_MS = 50;
 
     private final MembershipConfig config;
-    private final Function<BrokerHeartbeat, CompletableFuture<HeartbeatAnswer>> controller;
+    private final Function<BrokerHeartbeat, CompletableFuture<HeartbeatResponse>> controller;
     private final LongSupplier appliedOffset;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -43,8 +43,8 @@ public final class Membership implements AutoCloseable {
     private boolean isReady;
     private boolean wantsShutdown;
     private boolean isClosed;
-    /** When the newest heartbeat without an answer was sent; null if all are answered. */
-    private @Nullable Long unansweredSinceNs;
+    /** When the latest heartbeat that awaits a response was sent; null if there is none. */
+    private @Nullable Long pendingSinceNs;
 
     private Scheduler.@Nullable Cancellable beating;
     private boolean wasHeld;
@@ -55,7 +55,7 @@ public final class Membership implements AutoCloseable {
      */
     public Membership(
             MembershipConfig config,
-            Function<BrokerHeartbeat, CompletableFuture<HeartbeatAnswer>> controller,
+            Function<BrokerHeartbeat, CompletableFuture<HeartbeatResponse>> controller,
             LongSupplier appliedOffset,
             Clock clock,
             Scheduler scheduler,
@@ -73,9 +73,9 @@ public final class Membership implements AutoCloseable {
     }
 
     /**
-     * Why a registration is over.
+     * The reason a registration ended.
      *
-     * @param mayRejoin whether this process should register anew; if not, another process has this broker's id
+     * @param mayRejoin whether this process should re-register; if not, another process has this broker's id
      */
     public record Over(FreshetException reason, boolean mayRejoin) {}
 
@@ -94,7 +94,7 @@ public final class Membership implements AutoCloseable {
     public CompletableFuture<Void> ready() {
         synchronized (this) {
             isReady = true;
-            unansweredSinceNs = null;
+            pendingSinceNs = null;
         }
         beatIfDue();
         return unfenced.copy();
@@ -105,11 +105,11 @@ public final class Membership implements AutoCloseable {
         return sessionTimeoutMs.copy();
     }
 
-    /** The broker wants to stop; completes when it leads nothing any more, or nobody could take what it leads. */
+    /** Requests a shutdown. Completes when the broker leads no partitions, or no other broker could take them. */
     public CompletableFuture<Void> leave() {
         synchronized (this) {
             wantsShutdown = true;
-            unansweredSinceNs = null;
+            pendingSinceNs = null;
         }
         beatIfDue();
         return relieved.copy();
@@ -129,19 +129,19 @@ public final class Membership implements AutoCloseable {
             if (isClosed || over.isDone() || isWaiting(sentAtNs)) {
                 return;
             }
-            unansweredSinceNs = sentAtNs;
+            pendingSinceNs = sentAtNs;
             heartbeat = new BrokerHeartbeat(
                     config.brokerId(), brokerEpoch, appliedOffset.getAsLong(), isReady, wantsShutdown);
         }
-        CompletableFuture<HeartbeatAnswer> answer;
+        CompletableFuture<HeartbeatResponse> response;
         try {
-            answer = controller.apply(heartbeat);
+            response = controller.apply(heartbeat);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((value, error) -> {
+        response.whenComplete((value, error) -> {
             if (error == null) {
-                answered(heartbeat, value, sentAtNs, sentAtWallMs);
+                onResponse(heartbeat, value, sentAtNs, sentAtWallMs);
             } else {
                 failed(FreshetException.of(error), sentAtNs);
             }
@@ -149,13 +149,13 @@ public final class Membership implements AutoCloseable {
     }
 
     private boolean isWaiting(long nowNs) {
-        Long since = unansweredSinceNs;
-        return since != null && nowNs - since < TimeUnit.MILLISECONDS.toNanos(config.answerTimeoutMs());
+        Long since = pendingSinceNs;
+        return since != null && nowNs - since < TimeUnit.MILLISECONDS.toNanos(config.responseTimeoutMs());
     }
 
-    private void answered(BrokerHeartbeat heartbeat, HeartbeatAnswer answer, long sentAtNs, long sentAtWallMs) {
-        sessionTimeoutMs.complete(answer.sessionTimeoutMs());
-        if (answer.isOver()) {
+    private void onResponse(BrokerHeartbeat heartbeat, HeartbeatResponse response, long sentAtNs, long sentAtWallMs) {
+        sessionTimeoutMs.complete(response.sessionTimeoutMs());
+        if (response.isOver()) {
             end(new Over(
                     new FreshetException(
                             ErrorKind.FENCED,
@@ -166,22 +166,22 @@ public final class Membership implements AutoCloseable {
             return;
         }
         synchronized (this) {
-            clearUnanswered(sentAtNs);
+            clearPending(sentAtNs);
             if (isClosed || over.isDone()) {
                 return;
             }
-            if (!answer.isFenced()) {
-                long leaseMs = answer.sessionTimeoutMs() - answer.sessionTimeoutMs() / MARGIN_DIVISOR;
+            if (!response.isFenced()) {
+                long leaseMs = response.sessionTimeoutMs() - response.sessionTimeoutMs() / MARGIN_DIVISOR;
                 lease.renew(
                         new Lease.Renewal(sentAtNs, sentAtWallMs, sentAtNs + TimeUnit.MILLISECONDS.toNanos(leaseMs)));
                 noteHeld();
             }
         }
         lease.runWaiters();
-        if (!answer.isFenced() && heartbeat.isReady()) {
+        if (!response.isFenced() && heartbeat.isReady()) {
             unfenced.complete(null);
         }
-        if (answer.mayShutDown()) {
+        if (response.mayShutDown()) {
             relieved.complete(null);
         } else if (heartbeat.wantsShutdown()) {
             scheduler.schedule(LEAVING_MS, this::beatIfDue);
@@ -195,14 +195,14 @@ public final class Membership implements AutoCloseable {
         }
         LOG.debug("Heartbeat of broker {} failed: {}", config.brokerId(), error.getMessage());
         synchronized (this) {
-            clearUnanswered(sentAtNs);
+            clearPending(sentAtNs);
         }
     }
 
-    private void clearUnanswered(long sentAtNs) {
-        Long since = unansweredSinceNs;
+    private void clearPending(long sentAtNs) {
+        Long since = pendingSinceNs;
         if (since != null && since == sentAtNs) {
-            unansweredSinceNs = null;
+            pendingSinceNs = null;
         }
     }
 

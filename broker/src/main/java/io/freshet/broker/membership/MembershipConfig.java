@@ -2,9 +2,9 @@
 package io.freshet.broker.membership;
 
 /**
- * How a broker keeps its session alive.
+ * The heartbeat settings of a broker's session.
  *
- * @param intervalMs from one heartbeat to the next
- * @param answerTimeoutMs after which a heartbeat without an answer no longer keeps the next one back
+ * @param intervalMs the interval between heartbeats
+ * @param responseTimeoutMs the maximum time that a heartbeat without a response delays the next one
  */
-public record MembershipConfig(int brokerId, long intervalMs, long answerTimeoutMs) {}
+public record MembershipConfig(int brokerId, long intervalMs, long responseTimeoutMs) {}

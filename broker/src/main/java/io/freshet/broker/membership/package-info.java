@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * This broker as a member of the cluster: it tells the active controller that it lives, and knows for how long it may act
- * as owner without hearing back. Runs on the scheduler and on the threads that answers come from; nothing blocks.
+ * This broker's cluster membership: it sends heartbeats to the active controller and tracks how long it may act as owner without a
+ * response. Runs on the scheduler and on the threads that deliver responses; nothing blocks.
  */
 @NullMarked
 package io.freshet.broker.membership;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The groups that this broker coordinates, as they were when {@link GroupLags} was asked last: {@link MetricsPages} asks it first. */
+/** The groups that this broker coordinates, as they were when {@link GroupLags} was asked last: {@link MetricsEndpoints} asks it first. */
 public record GroupSeries(GroupLags lags, String clusterId) implements SeriesSource {
     private static final double MS_PER_SECOND = 1000;
 

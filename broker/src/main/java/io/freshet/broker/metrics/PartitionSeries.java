@@ -12,9 +12,9 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
- * The partitions that this broker leads, one by one and counted, and what one broker says for all.
+ * Per-partition series and counts for the partitions that this broker leads, and the cluster-wide series that one broker reports.
  *
- * @param open those that are open here
+ * @param open the partitions open on this broker
  * @param failedLanes how many WAL lanes have failed
  */
 public record PartitionSeries(

@@ -241,7 +241,9 @@ public enum Series {
         SUMMARY
     }
 
-    /** Where a series is served: those that grow with the partitions have a page of their own, to be read seldom or never. */
+    /**
+     * The endpoint that serves a series. Series that grow with the partition count have their own, which can be scraped rarely or never.
+     */
     public enum Page {
         MAIN("/metrics"),
         PARTITIONS("/metrics/partitions");

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects values of {@link Series} for one page and writes them as Prometheus reads them. One thread. */
+/** Collects the {@link Series} values of one endpoint and writes them in the Prometheus format. Not thread-safe. */
 public final class SeriesText {
     private final Map<Series, List<CounterDataPointSnapshot>> counters = new EnumMap<>(Series.class);
     private final Map<Series, List<GaugeDataPointSnapshot>> gauges = new EnumMap<>(Series.class);

@@ -14,7 +14,7 @@ public record TelemetrySeries(ClientPushes pushes) implements SeriesSource {
         pushes.counts()
                 .forEach((name, count) ->
                         text.add(Series.CLIENTS_COUNTED, SeriesText.labels(Series.CLIENTS_COUNTED, name), count));
-        pushes.greatestLevels()
+        pushes.maxLevels()
                 .forEach((name, level) ->
                         text.add(Series.CLIENTS_LEVEL, SeriesText.labels(Series.CLIENTS_LEVEL, name), level));
     }

@@ -6,7 +6,7 @@ import io.freshet.broker.traffic.TopicTraffic.Totals;
 import io.freshet.broker.traffic.TrafficByTopic;
 import io.prometheus.metrics.model.snapshots.Labels;
 
-/** Traffic by topic. As with Kafka, a topic that nobody has used since the start has no series, which keeps the page short. */
+/** Traffic by topic. As in Kafka, a topic that has been unused since startup has no series, which keeps the response small. */
 public record TopicSeries(TrafficByTopic traffic) implements SeriesSource {
     @Override
     public void addTo(SeriesText text, Series.Page page) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What {@code /metrics} says besides the server's own meters: series under the names that boards and alerts for Kafka query. They are made when the
- * page is asked for, on a thread of their own ({@link io.freshet.broker.metrics.MetricsPages}); nothing is kept for them between two pages.
+ * The series that {@code /metrics} exposes in addition to the server's own meters, under the names that Kafka dashboards and alerts query.
+ * They are computed for each scrape on a dedicated thread ({@link io.freshet.broker.metrics.MetricsEndpoints}); no state is kept between
+ * scrapes.
  */
 @NullMarked
 package io.freshet.broker.metrics;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.offsets;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.RequestTimeouts;
-import io.freshet.broker.api.Rights;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.runtime.Scheduler;
@@ -38,7 +38,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 /** Serves DeleteRecords: moves log starts up, and responds when that is committed and mirrored. Safe for use by many threads. */
 public final class DeleteRecordsHandler implements RequestHandler {
     private final LedPartitions<PartitionQueries> partitions;
-    private final Rights rights;
+    private final Permissions permissions;
     private final Function<String, LogConfig> topicConfigs;
     private final Supplier<CompletableFuture<Void>> mirrored;
     private final Scheduler scheduler;
@@ -52,9 +52,9 @@ public final class DeleteRecordsHandler implements RequestHandler {
             Function<String, LogConfig> topicConfigs,
             Supplier<CompletableFuture<Void>> mirrored,
             Scheduler scheduler,
-            Rights rights) {
+            Permissions permissions) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
         this.topicConfigs = topicConfigs;
         this.mirrored = mirrored;
         this.scheduler = scheduler;
@@ -65,19 +65,19 @@ public final class DeleteRecordsHandler implements RequestHandler {
         DeleteRecordsRequest body = (DeleteRecordsRequest) request.body();
         CompletableFuture<Void> expired = new CompletableFuture<>();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
-        Predicate<String> isDeletable = rights.topics(request, AclOperation.DELETE);
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        Predicate<String> isDeletable = permissions.topics(request, AclOperation.DELETE);
         for (DeleteRecordsTopic topic : body.data().topics()) {
             DeleteRecordsTopicResult ofTopic = new DeleteRecordsTopicResult().setName(topic.name());
             for (DeleteRecordsPartition partition : topic.partitions()) {
                 TopicPartition id = new TopicPartition(topic.name(), partition.partitionIndex());
                 CompletableFuture<DeleteRecordsPartitionResult> result = withLimit(
-                                isDeletable.test(topic.name()) ? delete(id, partition.offset()) : refused(id), expired)
+                                isDeletable.test(topic.name()) ? delete(id, partition.offset()) : rejected(id), expired)
                         .handle((lowWatermark, failure) ->
                                 failure == null ? done(id, lowWatermark) : failed(id, failure));
                 pending.add(result.thenAccept(done -> add(ofTopic, done)));
             }
-            answer.topics().add(ofTopic);
+            response.topics().add(ofTopic);
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
         if (!all.isDone()) {
@@ -87,10 +87,10 @@ public final class DeleteRecordsHandler implements RequestHandler {
                             new TimeoutException("Timed out waiting for the log start offset to advance; retry")));
             all.whenComplete((done, failure) -> limit.cancel());
         }
-        Replies.whenDone(request, all, done -> new DeleteRecordsResponse(answer));
+        AsyncResponses.whenDone(request, all, done -> new DeleteRecordsResponse(response));
     }
 
-    private static CompletableFuture<Long> refused(TopicPartition id) {
+    private static CompletableFuture<Long> rejected(TopicPartition id) {
         return CompletableFuture.failedFuture(new TopicAuthorizationException(Set.of(id.topic())));
     }
 

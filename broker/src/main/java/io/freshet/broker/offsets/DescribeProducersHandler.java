@@ -2,7 +2,7 @@
 package io.freshet.broker.offsets;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.protocol.KafkaRequest;
@@ -22,42 +22,42 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
 
-/** Serves DescribeProducers: the producers that partitions remember. Safe for use by many threads; answers on the caller's. */
+/** Handles DescribeProducers from the partitions' producer state. Thread-safe; responds on the calling thread. */
 public final class DescribeProducersHandler implements RequestHandler {
     private final LedPartitions<PartitionQueries> partitions;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    public DescribeProducersHandler(LedPartitions<PartitionQueries> partitions, Rights rights) {
+    public DescribeProducersHandler(LedPartitions<PartitionQueries> partitions, Permissions permissions) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         DescribeProducersRequest body = (DescribeProducersRequest) request.body();
-        DescribeProducersResponseData answer = new DescribeProducersResponseData();
-        Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+        DescribeProducersResponseData response = new DescribeProducersResponseData();
+        Predicate<String> isReadable = permissions.topics(request, AclOperation.READ);
         for (TopicRequest topic : body.data().topics()) {
             TopicResponse ofTopic = new TopicResponse().setName(topic.name());
             for (int partition : topic.partitionIndexes()) {
                 ofTopic.partitions().add(describe(new TopicPartition(topic.name(), partition), isReadable));
             }
-            answer.topics().add(ofTopic);
+            response.topics().add(ofTopic);
         }
-        request.respond(new DescribeProducersResponse(answer));
+        request.respond(new DescribeProducersResponse(response));
     }
 
     private PartitionResponse describe(TopicPartition id, Predicate<String> isReadable) {
-        PartitionResponse answer = new PartitionResponse().setPartitionIndex(id.partition());
+        PartitionResponse response = new PartitionResponse().setPartitionIndex(id.partition());
         try {
             Topic.validate(id.topic());
             if (!isReadable.test(id.topic())) {
                 throw new TopicAuthorizationException(Set.of(id.topic()));
             }
-            return answer.setActiveProducers(
+            return response.setActiveProducers(
                     partitions.require(id, Uuid.ZERO_UUID, Optional.empty()).activeProducers());
         } catch (RuntimeException e) {
-            return answer.setErrorCode(KafkaErrors.recordCodeOf(e).code());
+            return response.setErrorCode(KafkaErrors.recordCodeOf(e).code());
         }
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.offsets;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.IsolationLevels;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.offsets.TimestampSearch.Found;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
@@ -31,8 +31,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Serves ListOffsets: by time, and Kafka's special times. There is one tier as far as a client can tell, so the questions
- * about tiers get the answers of a topic without tiered storage. Safe for use by many threads.
+ * Handles ListOffsets for timestamps and Kafka's special values. Clients see a single tier, so queries about tiers return the same results
+ * as for a topic without tiered storage. Thread-safe.
  */
 public final class ListOffsetsHandler implements RequestHandler {
     /** The request version that brought each special time. */
@@ -52,50 +52,50 @@ public final class ListOffsetsHandler implements RequestHandler {
             ListOffsetsResponse.UNKNOWN_EPOCH);
 
     private final LedPartitions<PartitionQueries> partitions;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    public ListOffsetsHandler(LedPartitions<PartitionQueries> partitions, Rights rights) {
+    public ListOffsetsHandler(LedPartitions<PartitionQueries> partitions, Permissions permissions) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         ListOffsetsRequest body = (ListOffsetsRequest) request.body();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        List<ListOffsetsTopicResponse> answers = new ArrayList<>();
-        Predicate<String> isVisible = rights.topics(request, AclOperation.DESCRIBE);
+        List<ListOffsetsTopicResponse> responses = new ArrayList<>();
+        Predicate<String> isVisible = permissions.topics(request, AclOperation.DESCRIBE);
         for (ListOffsetsTopic topic : body.topics()) {
             List<ListOffsetsPartitionResponse> ofTopic = new ArrayList<>();
             for (ListOffsetsPartition partition : topic.partitions()) {
-                ListOffsetsPartitionResponse answer =
+                ListOffsetsPartitionResponse response =
                         new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-                ofTopic.add(answer);
+                ofTopic.add(response);
                 TopicPartition id = new TopicPartition(topic.name(), partition.partitionIndex());
                 pending.add((isVisible.test(topic.name()) ? find(body, id, partition) : hidden(id))
                         .handle((found, failure) -> {
-                            fill(answer, found, failure, body.version());
+                            fill(response, found, failure, body.version());
                             return null;
                         }));
             }
-            answers.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(ofTopic));
+            responses.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(ofTopic));
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new)),
-                done -> new ListOffsetsResponse(new ListOffsetsResponseData().setTopics(answers)));
+                done -> new ListOffsetsResponse(new ListOffsetsResponseData().setTopics(responses)));
     }
 
-    private static void fill(ListOffsetsPartitionResponse answer, Found found, Throwable failure, short version) {
-        Found told = failure == null ? found : NOTHING;
-        answer.setErrorCode(
+    private static void fill(ListOffsetsPartitionResponse response, Found found, Throwable failure, short version) {
+        Found reported = failure == null ? found : NOTHING;
+        response.setErrorCode(
                         failure == null
                                 ? Errors.NONE.code()
                                 : KafkaErrors.recordCodeOf(failure).code())
-                .setTimestamp(told.timestampMs())
-                .setOffset(told.offset());
+                .setTimestamp(reported.timestampMs())
+                .setOffset(reported.offset());
         if (version >= 4) {
-            answer.setLeaderEpoch(told.leaderEpoch());
+            response.setLeaderEpoch(reported.leaderEpoch());
         }
     }
 
@@ -175,7 +175,7 @@ public final class ListOffsetsHandler implements RequestHandler {
                 place -> place.filter(it -> it.offset() < endOffset).orElse(NOTHING));
     }
 
-    /** A consumer is told of nothing that it may not read yet; others see the log end. */
+    /** Consumers see only offsets that they may already read; other callers see the log end. */
     private static long visibleEnd(PartitionQueries log, ListOffsetsRequest body) {
         if (body.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID) {
             return log.logEndOffset();

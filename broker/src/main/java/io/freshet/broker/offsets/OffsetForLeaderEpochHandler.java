@@ -2,7 +2,7 @@
 package io.freshet.broker.offsets;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.protocol.KafkaRequest;
@@ -24,33 +24,33 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Serves OffsetForLeaderEpoch: where a leader epoch ended. Safe for use by many threads; answers on the caller's. */
+/** Handles OffsetForLeaderEpoch, which returns the end offset of a leader epoch. Thread-safe; responds on the calling thread. */
 public final class OffsetForLeaderEpochHandler implements RequestHandler {
     private final LedPartitions<PartitionQueries> partitions;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    public OffsetForLeaderEpochHandler(LedPartitions<PartitionQueries> partitions, Rights rights) {
+    public OffsetForLeaderEpochHandler(LedPartitions<PartitionQueries> partitions, Permissions permissions) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
         OffsetsForLeaderEpochRequest body = (OffsetsForLeaderEpochRequest) request.body();
-        OffsetForLeaderEpochResponseData answer = new OffsetForLeaderEpochResponseData();
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
         Predicate<String> isVisible =
-                rights.shows(request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                permissions.shows(request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
                         ? topic -> true
-                        : rights.topics(request, AclOperation.DESCRIBE);
+                        : permissions.topics(request, AclOperation.DESCRIBE);
         for (OffsetForLeaderTopic topic : body.data().topics()) {
             OffsetForLeaderTopicResult ofTopic = new OffsetForLeaderTopicResult().setTopic(topic.topic());
             for (OffsetForLeaderPartition partition : topic.partitions()) {
                 ofTopic.partitions()
                         .add(isVisible.test(topic.topic()) ? find(topic.topic(), partition) : hidden(partition));
             }
-            answer.topics().add(ofTopic);
+            response.topics().add(ofTopic);
         }
-        request.respond(new OffsetsForLeaderEpochResponse(answer));
+        request.respond(new OffsetsForLeaderEpochResponse(response));
     }
 
     private static EpochEndOffset hidden(OffsetForLeaderPartition wanted) {
@@ -60,7 +60,7 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
     }
 
     private EpochEndOffset find(String topic, OffsetForLeaderPartition wanted) {
-        EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
+        EpochEndOffset response = new EpochEndOffset().setPartition(wanted.partition());
         Optional<Integer> callersEpoch = wanted.currentLeaderEpoch() == RecordBatch.NO_PARTITION_LEADER_EPOCH
                 ? Optional.empty()
                 : Optional.of(wanted.currentLeaderEpoch());
@@ -69,10 +69,10 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
             partitions
                     .require(id, Uuid.ZERO_UUID, callersEpoch)
                     .epochEndOffset(wanted.leaderEpoch())
-                    .ifPresent(end -> answer.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.endOffset()));
-            return answer;
+                    .ifPresent(end -> response.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.endOffset()));
+            return response;
         } catch (RuntimeException e) {
-            return answer.setErrorCode(KafkaErrors.recordCodeOf(e).code());
+            return response.setErrorCode(KafkaErrors.recordCodeOf(e).code());
         }
     }
 }

@@ -34,8 +34,8 @@ public final class TimestampSearch {
     }
 
     /**
-     * Looks from the batch that holds {@code offset} on. A second batch is needed only when the log start lies inside the
-     * first one, behind the record that made it match.
+     * Scans from the batch that contains {@code offset}. A second batch is needed only if the log start is inside the first one, after the
+     * matching record.
      */
     private static CompletableFuture<Optional<Found>> scan(
             PartitionQueries log, long timestampMs, long startOffset, long offset, long endOffset) {
@@ -85,7 +85,7 @@ public final class TimestampSearch {
         return Optional.empty();
     }
 
-    /** The first record below {@code endOffset} with the greatest timestamp. */
+    /** The first record below {@code endOffset} with the maximum timestamp. */
     static CompletableFuture<Optional<Found>> newest(PartitionQueries log, long endOffset) {
         return log.batchWithMaxTimestamp(endOffset)
                 .thenCompose(base -> base.isEmpty()

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 /**
  * The content of the object {@code meta/owner}: one line {@code freshet-store 1 <cluster id> <object id> <store id> <ms>}.
  *
- * @param clusterId whose store it is
- * @param lossAcceptedTo an operator said that objects with ids up to here may be missing; 0 if none may
- * @param mark which store it is
+ * @param clusterId the cluster that owns the store
+ * @param lossAcceptedTo the highest object id whose loss an operator has accepted; 0 if none
+ * @param mark the store's identity
  */
 public record StoreOwner(String clusterId, long lossAcceptedTo, StoreMark mark) {
     public static final String KEY = "meta/owner";
@@ -44,7 +44,7 @@ public record StoreOwner(String clusterId, long lossAcceptedTo, StoreMark mark) 
                 return new StoreOwner(line.group(1), Long.parseLong(line.group(2)), mark);
             }
         } catch (IllegalArgumentException e) {
-            // Said below: it is nothing that was ever written.
+            // Reported below as an unsupported format.
         }
         throw new FreshetException(
                 ErrorKind.CORRUPT,

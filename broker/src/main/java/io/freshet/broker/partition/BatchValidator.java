@@ -32,7 +32,7 @@ import org.apache.kafka.storage.internals.log.RecordValidationException;
 final class BatchValidator {
     private static final long MAX_DECOMPRESSED_BYTES = 64L << 20;
     private static final int MAX_COMPRESSED_RECORDS = 1 << 20;
-    /** The bit of a batch's attributes that says that it belongs to a transaction. */
+    /** The batch attribute bit that marks a transactional batch. */
     private static final int TRANSACTIONAL = 0x10;
 
     private static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
@@ -49,8 +49,8 @@ final class BatchValidator {
 
     /**
      * @param records the accepted batches: the given ones, or new ones if they had to be rewritten
-     * @param recordCount offsets that they take
-     * @param maxTimestampMs greatest timestamp
+     * @param recordCount the number of offsets that they occupy
+     * @param maxTimestampMs the maximum timestamp
      * @param logAppendTimeMs broker time if the topic uses it, else −1
      * @param rewritten whether {@code records} are new bytes rather than the given ones
      */
@@ -129,16 +129,16 @@ final class BatchValidator {
 
     private void checkHeaders(MemoryRecords records) {
         for (MutableRecordBatch batch : records.batches()) {
-            if (ManyHeaders.in(batch)) {
+            if (HeaderCountGuard.in(batch)) {
                 throw new RecordTooLargeException("A batch for " + partition + " has more than "
-                        + ManyHeaders.MAX_HEADERS + " record headers. Send smaller batches or fewer headers.");
+                        + HeaderCountGuard.MAX_HEADERS + " record headers. Send smaller batches or fewer headers.");
             }
         }
     }
 
     /**
-     * Kafka's validator leaves the offset deltas of uncompressed records as they are; offsets must be dense here, so such
-     * a batch takes the path that numbers its records anew.
+     * Kafka's validator leaves the offset deltas of uncompressed records unchanged. Offsets must be contiguous here, so an out-of-order
+     * batch takes the path that renumbers its records.
      */
     private static boolean isOutOfOrder(MemoryRecords records, AppendOrigin origin, CompressionType source) {
         if (origin != AppendOrigin.CLIENT || source != CompressionType.NONE) {
@@ -156,7 +156,7 @@ final class BatchValidator {
                     }
                 }
             } catch (RuntimeException e) {
-                return false; // Not readable: the validator finds out too, and says what is wrong.
+                return false; // Unreadable: the validator also detects this and reports the error.
             }
         }
         return false;
@@ -201,7 +201,7 @@ final class BatchValidator {
         for (MutableRecordBatch batch : records.batches()) {
             ByteBuffer bytes = records.buffer();
             if (batch.magic() != RecordBatch.MAGIC_VALUE_V2 || batch.sizeInBytes() != bytes.remaining()) {
-                return; // Old or several batches: the validator refuses them compressed, before it reads them.
+                return; // Old format or multiple batches: if compressed, the validator rejects them unread.
             }
             int count = BatchHeader.recordCount(bytes, bytes.position());
             if (count > Math.max(MAX_COMPRESSED_RECORDS, config.maxMessageSize())) {
@@ -219,8 +219,8 @@ final class BatchValidator {
     /** For a whole batch. Kafka's default of 2 GiB for each record would let one request fill the heap. */
     private static long growthLimit(LogConfig config) {
         int configured = config.maxDecompressedMessageBytes();
-        long asked = configured == LogConfig.DEFAULT_MAX_DECOMPRESSED_MESSAGE_BYTES ? 0 : configured;
-        return Math.max(Math.max(MAX_DECOMPRESSED_BYTES, asked), 64L * config.maxMessageSize());
+        long requested = configured == LogConfig.DEFAULT_MAX_DECOMPRESSED_MESSAGE_BYTES ? 0 : configured;
+        return Math.max(Math.max(MAX_DECOMPRESSED_BYTES, requested), 64L * config.maxMessageSize());
     }
 
     /** For one record. */

@@ -15,8 +15,8 @@ public interface CleanablePartition extends PartitionQueries {
     long uncleanableFrom();
 
     /**
-     * Records of a key below this offset that a younger one below it replaces are gone. Uploads from now on say so in their
-     * trailers. It may be lower than the truth after a restart, never higher.
+     * Below this offset, records superseded by a newer record of the same key that is also below it have been removed. Later uploads store
+     * it in their trailers. After a restart it may be lower than the true value, but never higher.
      */
     long cleanedEndOffset();
 
@@ -29,7 +29,7 @@ public interface CleanablePartition extends PartitionQueries {
     /** For each producer that is remembered, what of it must stay in the log. */
     Map<Long, LastRecord> lastRecordsOfProducers();
 
-    /** The {@link #cleanedEndOffset()} in a segment's trailer; 0 if it does not say. */
+    /** The {@link #cleanedEndOffset()} in a segment's trailer; 0 if absent. */
     static long cleanedEndOffset(SegmentCheckpoint checkpoint) {
         return ProducerSnapshots.cleanedEndOffset(checkpoint.producerState());
     }

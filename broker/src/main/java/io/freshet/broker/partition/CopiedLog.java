@@ -46,7 +46,7 @@ public final class CopiedLog {
      * validated. Throws if nothing was appended: NotLeaderOrFollowerException unless the mode is {@link WriteMode#COPIED}, or as
      * {@link StreamLog#append} does.
      *
-     * @param bytes v2 batches from the log end offset on, with {@link Fillers} in all gaps; only the last may be a transaction marker
+     * @param bytes v2 batches from the log end offset on, with {@link FillerBatches} in all gaps; only the last may be a transaction marker
      * @return completes with the end offset when the batches are durable
      */
     public CompletableFuture<Long> append(SharedBytes bytes) {
@@ -66,7 +66,7 @@ public final class CopiedLog {
         } finally {
             lock.unlock();
         }
-        log.load().topic().appended(bytes.sizeBytes(), Fillers.recordCount(view));
+        log.load().topic().appended(bytes.sizeBytes(), FillerBatches.recordCount(view));
         return pending.durable;
     }
 
@@ -115,7 +115,7 @@ public final class CopiedLog {
     }
 
     private void noteFillers(ByteBuffer batches) {
-        if (Fillers.containsAny(batches)) {
+        if (FillerBatches.containsAny(batches)) {
             fillersEndOffset =
                     Math.max(fillersEndOffset, BatchSlices.lastEndOffset(batches, batches.position(), batches.limit()));
         }
@@ -124,7 +124,7 @@ public final class CopiedLog {
     /** If a copied log starts with a gap, the markers of the transactions before it may have been in the gap. */
     private void forgetProducersBeforeGap(MemoryRecords records) {
         ByteBuffer view = records.buffer();
-        if (Fillers.isFiller(view, view.position()) && view.getLong(view.position()) == stream.startOffset()) {
+        if (FillerBatches.isFiller(view, view.position()) && view.getLong(view.position()) == stream.startOffset()) {
             producers.forgetAll();
         }
     }

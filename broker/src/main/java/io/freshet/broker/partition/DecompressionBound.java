@@ -11,11 +11,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * How much a compressed payload can grow, told from its frame headers without decompressing it. Honest payloads are never
- * decompressed here; one that could grow beyond the limit is read once with a counter, into a small buffer.
+ * Bounds the decompressed size of a payload from its frame headers. Ordinary payloads are never decompressed here; one that could exceed
+ * the limit is decompressed once into a small buffer to count its bytes.
  *
- * <p>Worst ratios: deflate 1032:1 (RFC 1951: 258 bytes from 2 bits), LZ4 255:1 (one length byte for 255 bytes). A zstd block
- * gives at most 128 KiB (RFC 8878), and a snappy chunk says its size, which the decoder allocates before it looks further.
+ * <p>The worst-case ratios are 1032:1 for deflate (RFC 1951: 258 bytes from 2 bits) and 255:1 for LZ4 (one length byte for 255 bytes). A
+ * zstd block yields at most 128 KiB (RFC 8878). A snappy chunk declares its size, which the decoder allocates before reading further.
  */
 final class DecompressionBound {
     private static final int GZIP_RATIO = 1032;
@@ -28,7 +28,7 @@ final class DecompressionBound {
 
     private DecompressionBound() {}
 
-    /** Whether {@code payload} gives more than {@code limitBytes}. Damaged payloads may answer either way. */
+    /** Whether {@code payload} decompresses to more than {@code limitBytes}. The result for a corrupt payload is unspecified. */
     static boolean exceeds(CompressionType codec, ByteBuffer payload, long limitBytes) {
         return switch (codec) {
             case NONE -> false;
@@ -54,12 +54,12 @@ final class DecompressionBound {
                 sum += read;
             }
         } catch (IOException | RuntimeException e) {
-            return sum; // Damaged: the validator says so.
+            return sum; // Corrupt: the validator reports it.
         }
         return sum;
     }
 
-    /** Blocks times the greatest block; Long.MAX_VALUE for anything unusual, which is then counted. */
+    /** The block count times the maximum block size; Long.MAX_VALUE for an unusual payload, whose bytes are then counted. */
     private static long zstdBound(ByteBuffer payload) {
         ByteBuffer in = payload.slice().order(ByteOrder.LITTLE_ENDIAN);
         long bound = 0;

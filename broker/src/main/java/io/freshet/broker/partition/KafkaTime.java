@@ -4,7 +4,7 @@ package io.freshet.broker.partition;
 import io.freshet.common.runtime.Clock;
 import org.apache.kafka.common.utils.Time;
 
-/** The runtime's clock as Kafka's libraries want it. Waiting is refused: nothing that uses it may block. */
+/** Adapts the runtime's clock for Kafka's libraries. Waiting is unsupported, because no user of this clock may block. */
 public record KafkaTime(Clock clock) implements Time {
     @Override
     public long milliseconds() {

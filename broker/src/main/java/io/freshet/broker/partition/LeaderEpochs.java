@@ -37,7 +37,7 @@ final class LeaderEpochs {
         }
     }
 
-    /** As Kafka's OffsetForLeaderEpoch: the greatest known epoch at or below {@code epoch}, and where it ends. */
+    /** Returns the largest known epoch at or below {@code epoch} and its end offset, like Kafka's OffsetForLeaderEpoch. */
     synchronized EpochEnd endOffsetFor(int epoch, long logEndOffset) {
         if (epoch == UNDEFINED_EPOCH || starts.isEmpty()) {
             return new EpochEnd(UNDEFINED_EPOCH, UNDEFINED_OFFSET);

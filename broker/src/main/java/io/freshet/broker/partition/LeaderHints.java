@@ -13,25 +13,25 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a client that asked the wrong broker which one to ask, so that it need not look up the metadata first. */
+/** Returns the current leader to a client that contacted the wrong broker, which saves it a metadata request. */
 public record LeaderHints(Supplier<MetadataImage> image) {
     public static boolean isWanted(Errors error) {
         return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH;
     }
 
-    /** Adds the partition's leader, as far as known, to {@code answer}, and its address to {@code leaders}. */
+    /** Adds the partition's leader, as far as known, to {@code response}, and its address to {@code leaders}. */
     public void add(
             TopicPartition partition,
             String listenerName,
-            FetchResponseData.PartitionData answer,
+            FetchResponseData.PartitionData response,
             Map<Integer, Node> leaders) {
         PartitionRegistration known = leaderOf(partition, listenerName, leaders);
         if (known != null) {
-            answer.currentLeader().setLeaderId(known.leader).setLeaderEpoch(known.leaderEpoch);
+            response.currentLeader().setLeaderId(known.leader).setLeaderEpoch(known.leaderEpoch);
         }
     }
 
-    /** Who leads the partition, whose address is added to {@code leaders}; null if nobody serves it now as far as known. */
+    /** Finds the partition's leader and adds its address to {@code leaders}. Returns null if no broker is known to serve the partition. */
     public @Nullable PartitionRegistration leaderOf(
             TopicPartition partition, String listenerName, Map<Integer, Node> leaders) {
         MetadataImage present = image.get();

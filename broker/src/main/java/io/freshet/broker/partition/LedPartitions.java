@@ -19,13 +19,12 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partition that a request names, with Kafka's answers for those that this broker does not lead. Immutable;
- * safe for use by many threads.
+ * Looks up a requested partition, and fails with Kafka's errors if this broker does not lead it. Immutable and thread-safe.
  *
- * @param <P> what is asked of a partition
+ * @param <P> the required partition interface
  * @param open the partitions open on this broker
- * @param image the newest metadata: tells unknown partitions from those led elsewhere
- * @param mayServe whether this broker may act as owner of all its partitions now; a cheap look
+ * @param image the latest metadata, which distinguishes unknown partitions from those led elsewhere
+ * @param mayServe whether this broker may act as owner of all its partitions now; cheap to call
  * @param mayServeWithoutLease whether it may serve a partition otherwise
  */
 public record LedPartitions<P extends PartitionLog>(
@@ -47,11 +46,11 @@ public record LedPartitions<P extends PartitionLog>(
         return mayServe.getAsBoolean() || mayServeWithoutLease.test(log);
     }
     /**
-     * The partition, if this broker leads it and the caller's view of topic id and leader epoch is the present one.
-     * Otherwise throws the Kafka exception that says why not.
+     * Returns the partition if this broker leads it and the caller's topic id and leader epoch are current. Otherwise throws the
+     * corresponding Kafka exception.
      *
      * @param topicId the id that the caller expects, or {@link Uuid#ZERO_UUID}
-     * @param currentLeaderEpoch the epoch that the caller believes in, if it sent one
+     * @param currentLeaderEpoch the epoch that the caller expects, if it sent one
      */
     public P require(TopicPartition partition, Uuid topicId, Optional<Integer> currentLeaderEpoch) {
         P log = open.apply(partition).orElse(null);
@@ -77,7 +76,7 @@ public record LedPartitions<P extends PartitionLog>(
         }
     }
 
-    /** The answer while this broker has not heard from the cluster for so long that another may own the partition. */
+    /** The error returned while this broker has been out of contact with the cluster for so long that another may own the partition. */
     public static NotLeaderOrFollowerException leaseIsOver(@Nullable TopicPartition partition) {
         return new NotLeaderOrFollowerException(
                 "This broker has lost contact with the controller and may no longer be the leader of " + partition

@@ -67,7 +67,7 @@ public final class LoadCounters {
         return bytes == null ? 0 : bytes.sum();
     }
 
-    /** A fetch was answered with {@code bytes} of the partition. */
+    /** Records that a fetch returned {@code bytes} from the partition. */
     public void fetched(int bytes) {
         bytesOut.add(bytes);
         requests.increment();

@@ -13,8 +13,8 @@ public interface MovablePartition {
     /** Takes no more appends; those that it has taken go on. False if it has failed, or is parked already. */
     boolean park();
 
-    /** Of a parked partition: appends are better refused than kept, as it is not known when they will be taken. */
-    void refuseParked();
+    /** Makes a parked partition reject appends instead of holding them, because it is unknown when it will accept them again. */
+    void rejectParked();
 
     /** Takes appends again: the partition certainly was not handed over. */
     void unpark();

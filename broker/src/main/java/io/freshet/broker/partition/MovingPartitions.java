@@ -7,14 +7,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Counts the partitions that are just leaving this broker or coming to it, and tells those who keep requests for them when to
- * look again. Safe for use by many threads; listeners run on the caller's and must be short.
+ * Counts the partitions that are moving from or to this broker, and notifies the holders of their requests when to check again.
+ * Thread-safe; listeners run on the calling thread and must return quickly.
  */
 public final class MovingPartitions {
     private final AtomicInteger count = new AtomicInteger();
     private final List<Consumer<Boolean>> listeners = new CopyOnWriteArrayList<>();
 
-    /** {@code listener} is told after each change whether any partition is on the move. */
+    /** After each change, {@code listener} is called with whether any partition is moving. */
     public void addListener(Consumer<Boolean> listener) {
         listeners.add(listener);
         listener.accept(count.get() > 0);
@@ -22,15 +22,15 @@ public final class MovingPartitions {
 
     /** Call it before appends to {@code partitions} partitions have to wait. */
     public void begin(int partitions) {
-        tell(count.addAndGet(partitions));
+        notifyListeners(count.addAndGet(partitions));
     }
 
     /** Call it after appends to {@code partitions} partitions need not wait any more. */
     public void end(int partitions) {
-        tell(count.addAndGet(-partitions));
+        notifyListeners(count.addAndGet(-partitions));
     }
 
-    private void tell(int moving) {
+    private void notifyListeners(int moving) {
         listeners.forEach(listener -> listener.accept(moving > 0));
     }
 }

@@ -38,9 +38,9 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition over its stream. Whoever holds the lock is the single writer of producer state, epochs and the queue of
- * appends in flight; the lock covers the sequence check, the offset assignment and the hand-over to the stream, never I/O.
- * After a failed append nothing more is accepted or served until the partition is opened anew.
+ * A partition backed by a stream. The lock holder is the single writer of producer state, epochs and the queue of in-flight appends. The
+ * lock covers the sequence check, offset assignment and submission to the stream, but never I/O. After a failed append, the partition
+ * accepts and serves nothing until it is reopened.
  */
 public final class Partition implements CleanablePartition, MovablePartition, SegmentCheckpoint.Source {
     private final TopicIdPartition id;
@@ -56,15 +56,15 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final AtomicLong rewriteCount = new AtomicLong();
     private final long openedNanos;
     private volatile long cleanedEndOffset;
-    private volatile Intake intake = Intake.OPEN;
+    private volatile AppendState appendState = AppendState.OPEN;
 
     /** Whether appends are accepted. */
-    private enum Intake {
+    private enum AppendState {
         OPEN,
         /** Not for a moment, so requests should wait. */
         PARKED,
         /** Not for an unknown time, so requests should be rejected. */
-        REFUSING
+        REJECTING
     }
 
     private Partition(TopicIdPartition id, StreamLog stream, PartitionContext context) {
@@ -120,7 +120,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public boolean acceptsAppends() {
-        return !isFailed() && intake == Intake.OPEN;
+        return !isFailed() && appendState == AppendState.OPEN;
     }
 
     @Override
@@ -155,7 +155,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public long lastStableOffset() {
-        // In this order: a transaction that begins between the two reads lies above the high watermark.
+        // The order matters: a transaction that begins between the two reads is above the high watermark.
         long highWatermark = stream.durableEndOffset();
         return Math.min(Math.max(appends.firstUnstableOffset(), stream.startOffset()), highWatermark);
     }
@@ -184,15 +184,15 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     @Override
-    public Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
+    public Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
         checkServing();
-        BatchValidator.Accepted accepted = validate(records, terms.origin());
+        BatchValidator.Accepted accepted = validate(records, params.origin());
         SharedBytes bytes =
                 accepted.rewritten() ? SharedBytes.unpooled(accepted.records().buffer()) : memory;
         Appended appended;
         lock.lock();
         try {
-            appended = appendLocked(accepted, bytes, terms);
+            appended = appendLocked(accepted, bytes, params);
         } finally {
             lock.unlock();
         }
@@ -218,10 +218,10 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         return accepted;
     }
 
-    private Appended appendLocked(BatchValidator.Accepted accepted, SharedBytes bytes, AppendTerms terms) {
+    private Appended appendLocked(BatchValidator.Accepted accepted, SharedBytes bytes, AppendParams params) {
         requireAppendable(WriteMode.OPEN);
         MemoryRecords records = accepted.records();
-        if (terms.origin() == AppendOrigin.CLIENT) {
+        if (params.origin() == AppendOrigin.CLIENT) {
             Optional<BatchMetadata> known =
                     producers.duplicate(records.batches().iterator().next());
             if (known.isPresent()) {
@@ -235,7 +235,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
             batch.setLastOffset(endOffset - 1);
             batch.setPartitionLeaderEpoch(stream.leaderEpoch());
         }
-        ProducerStates.Change change = producers.prepare(records, terms);
+        ProducerStates.Change change = producers.prepare(records, params);
         AppendsInFlight.Pending pending = appends.prepare(baseOffset, endOffset, accepted.maxTimestampMs(), bytes);
         try {
             appends.write(pending, change);
@@ -298,7 +298,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         // A read that is not limited to the current end could meet a filler that is appended meanwhile.
         long endOffset = Math.min(maxOffset, stream.endOffset());
         CompletableFuture<StreamRead> read = offset < copy.fillersEndOffset()
-                ? Fillers.readWithout(stream, offset, maxBytes, endOffset, minOneBatch)
+                ? FillerBatches.readWithout(stream, offset, maxBytes, endOffset, minOneBatch)
                 : stream.read(offset, maxBytes, endOffset, minOneBatch);
         return read.isDone() && !read.isCompletedExceptionally()
                 ? read
@@ -505,11 +505,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     public boolean park() {
         lock.lock();
         try {
-            if (isFailed() || intake != Intake.OPEN) {
+            if (isFailed() || appendState != AppendState.OPEN) {
                 return false;
             }
             copy.forwards().parked();
-            intake = Intake.PARKED;
+            appendState = AppendState.PARKED;
             return true;
         } finally {
             lock.unlock();
@@ -517,11 +517,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     @Override
-    public void refuseParked() {
+    public void rejectParked() {
         lock.lock();
         try {
-            if (intake == Intake.PARKED) {
-                intake = Intake.REFUSING;
+            if (appendState == AppendState.PARKED) {
+                appendState = AppendState.REJECTING;
             }
         } finally {
             lock.unlock();
@@ -530,12 +530,12 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public void unpark() {
-        lock.run(() -> intake = Intake.OPEN);
+        lock.run(() -> appendState = AppendState.OPEN);
     }
 
     /** Whether appends had better be kept until the partition takes them again, or is gone. */
     public boolean isParked() {
-        return intake == Intake.PARKED && !isFailed();
+        return appendState == AppendState.PARKED && !isFailed();
     }
 
     @Override
@@ -543,14 +543,14 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         lock.lock();
         try {
             return appends.isIdle()
-                    && (intake == Intake.OPEN || !copy.forwards().areAwaited())
+                    && (appendState == AppendState.OPEN || !copy.forwards().areAwaited())
                     && stream.committedEndOffset() >= stream.endOffset();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Ends this ownership: appends in flight fail as not leader, later ones are refused. */
+    /** Ends this ownership. In-flight appends fail with a not-leader error, and later ones are rejected. */
     public void close(boolean deleted) {
         appends.fail(appends.unavailable());
         stream.close(deleted);
@@ -570,7 +570,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         if (isFailed()) {
             throw appends.unavailable();
         }
-        if (intake != Intake.OPEN) {
+        if (appendState != AppendState.OPEN) {
             throw new NotLeaderOrFollowerException(
                     id.topicPartition() + " is being handed over to another broker; refresh the metadata and retry");
         }

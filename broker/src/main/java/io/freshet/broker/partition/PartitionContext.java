@@ -10,12 +10,12 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all partitions of a broker share.
+ * The dependencies shared by all partitions of a broker.
  *
  * @param configs a topic's present configuration by topic name; called on each append, so it must be a cheap look-up
  * @param producers producer expiry
- * @param rejections counts batches that were refused
- * @param policies what a topic wants of records besides, by topic name, or null; called as {@code configs} is
+ * @param rejections counts rejected batches
+ * @param policies a topic's additional record requirements by topic name, or null; called like {@code configs}
  * @param traffic counts what is written and read by topic
  * @param reconcilesTransactions whether open transactions are compared with their coordinators, so that writes can wait for that
  * @param maxInlineProducers a partition with more producers stores them in state blocks instead of its segments' trailers

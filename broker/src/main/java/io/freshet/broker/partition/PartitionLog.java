@@ -70,13 +70,12 @@ public interface PartitionLog {
      * @param records v2 batches; written in place
      * @param memory the bytes of {@code records}; kept by reference until uploaded and evicted
      */
-    Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms);
+    Appended append(MemoryRecords records, SharedBytes memory, AppendParams params);
 
     /**
-     * Begins to verify that the producer's transaction includes this partition. The guard that is returned entitles to one
-     * append when the transaction's coordinator has agreed, and loses its worth when the transaction ends meanwhile. SENTINEL
-     * if the partition knows the transaction already: nobody need be asked then. Throws InvalidProducerEpochException for an
-     * epoch that is over.
+     * Starts verifying that the producer's transaction includes this partition. The returned guard permits one append after the transaction
+     * coordinator confirms, and becomes invalid if the transaction ends first. Returns SENTINEL if the partition already knows the
+     * transaction, so that no verification is needed. Throws InvalidProducerEpochException for a stale epoch.
      *
      * @param sequence of the batch that is to be appended
      * @param addsPartitions whether the partition is added to the transaction by this verification

@@ -15,9 +15,9 @@ import org.apache.kafka.common.requests.DeleteRecordsRequest;
 /** What else can be asked of a partition that this broker leads. Safe for use by many threads; nothing blocks on I/O. */
 public interface PartitionQueries extends PartitionLog {
     /**
-     * Where {@code leaderEpoch} ended: the greatest known epoch at or below it, and the start of the next known epoch (the
-     * log end for the newest). An epoch older than all known ones is answered with itself and the start of the oldest. Empty
-     * if the epoch is newer than all known ones, or none is known.
+     * Returns the largest known epoch at or below {@code leaderEpoch}, with the start offset of the next known epoch (the log end for the
+     * latest). An epoch older than all known ones is returned unchanged, with the start offset of the oldest. Empty if the epoch is newer
+     * than all known ones, or none is known.
      */
     Optional<EpochEnd> epochEndOffset(int leaderEpoch);
 
@@ -25,12 +25,12 @@ public interface PartitionQueries extends PartitionLog {
     OptionalInt epochAt(long offset);
 
     /**
-     * Base offset of the first batch at or after the log start and below {@code endOffset} whose greatest timestamp is at
-     * least {@code timestampMs}; empty if there is none.
+     * The base offset of the first batch at or after the log start and below {@code endOffset} whose maximum timestamp is at least
+     * {@code timestampMs}; empty if there is none.
      */
     CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(long timestampMs, long endOffset);
 
-    /** Base offset of the first batch that holds the greatest timestamp below {@code endOffset}; empty when there is none. */
+    /** The base offset of the first batch with the maximum timestamp below {@code endOffset}; empty if there is none. */
     CompletableFuture<Optional<Long>> batchWithMaxTimestamp(long endOffset);
 
     /** Moves the log start up to {@code newStartOffset}, at most the high watermark; durable when complete. Never moves it down. */
@@ -69,7 +69,7 @@ public interface PartitionQueries extends PartitionLog {
         return Integer.MAX_VALUE;
     }
 
-    /** The producers that the partition remembers, in the form of a DescribeProducers answer. */
+    /** The partition's producer state, in the format of a DescribeProducers response. */
     List<ProducerState> activeProducers();
 
     /** How many times log compaction has replaced segments since the partition was opened. */

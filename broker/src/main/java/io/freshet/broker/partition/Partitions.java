@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the metadata: opens the partitions that this process is leader of, under their leader epoch, and closes those
- * that moved or are gone, and all when another process has registered in this one's place. A slot's state is written under that slot's lock, held for a few loads only; listeners run
- * outside of it. A partition whose WAL failed is opened anew after a pause.
+ * Follows the metadata: opens the partitions that this process leads under their leader epochs, and closes those that were moved or
+ * deleted. Closes all of them when another process registers in its place. A slot's state is written under its lock, which is held only
+ * briefly; listeners run outside the lock. A partition whose WAL failed is reopened after a delay.
  */
 public final class Partitions implements PartitionLogs, MetadataNode.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
@@ -54,8 +54,8 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
     private final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * @param lanes the WAL lane to use by topic name; asked when a partition opens and when a configuration has changed
-     * @param moving is told of partitions that come
+     * @param lanes the WAL lane by topic name; called when a partition opens and when a configuration changes
+     * @param moving notified of incoming partitions
      */
     public Partitions(
             Ownership ownership,
@@ -86,7 +86,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         return slot != null
                 && slot.partition == null
                 && !slot.closed
-                && context.clock().nanoTime() - slot.madeAtNs < ARRIVAL_NS;
+                && context.clock().nanoTime() - slot.createdAtNs < ARRIVAL_NS;
     }
 
     /** Where a feature restricts changes to partitions. */
@@ -244,7 +244,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         partition.addHighWatermarkListener(reopen);
         listeners.forEach(listener -> listener.onOpened(partition));
         if (partition.isFailed()) {
-            reopen.onFailed(partition); // It may have failed before it could tell.
+            reopen.onFailed(partition); // It may have failed before it could report failures.
         }
     }
 
@@ -292,14 +292,14 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
     private static final class Slot {
         private final TopicIdPartition id;
         private final int leaderEpoch;
-        private final long madeAtNs;
+        private final long createdAtNs;
         private final AtomicBoolean hasArrived = new AtomicBoolean();
         private volatile @Nullable Partition partition;
         private volatile boolean closed;
         private volatile boolean deleted;
 
-        Slot(TopicIdPartition id, int leaderEpoch, long madeAtNs) {
-            this.madeAtNs = madeAtNs;
+        Slot(TopicIdPartition id, int leaderEpoch, long createdAtNs) {
+            this.createdAtNs = createdAtNs;
             this.id = id;
             this.leaderEpoch = leaderEpoch;
         }

@@ -37,7 +37,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
  *    8 timestamp
  * </pre>
  *
- * <p>If the log has {@link Fillers}, the first entry has the producer id −2 and their end offset in place of the timestamp. Earlier releases
+ * <p>If the log has {@link FillerBatches}, the first entry has the producer id −2 and their end offset in place of the timestamp. Earlier releases
  * take it for an expired producer.
  *
  * <p>A state block has the same layout. The trailer of its segment then has a summary: the producers with an open transaction and the
@@ -104,7 +104,7 @@ final class ProducerSnapshots {
         return cleanedEndOffset > 0 ? out.put(CLEANED_VERSION).putLong(cleanedEndOffset) : out.put(VERSION);
     }
 
-    /** How far {@code snapshot} says that its partition was cleaned; 0 if it does not say. */
+    /** The cleaned end offset stored in {@code snapshot}; 0 if absent. */
     static long cleanedEndOffset(byte[] snapshot) {
         boolean isThere = snapshot.length >= 9 && snapshot[0] == CLEANED_VERSION;
         return isThere ? ByteBuffer.wrap(snapshot).getLong(1) : 0;

@@ -43,8 +43,8 @@ import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 final class ProducerStates {
     private static final int MAX_TRANSACTION_TIMEOUT_MS = 15 * 60 * 1000;
 
-    static final AppendTerms REPLAYED =
-            new AppendTerms(AppendOrigin.REPLICATION, VerificationGuard.SENTINEL, TransactionVersion.TV_UNKNOWN);
+    static final AppendParams REPLAYED =
+            new AppendParams(AppendOrigin.REPLICATION, VerificationGuard.SENTINEL, TransactionVersion.TV_UNKNOWN);
 
     private final ProducerStateManager manager;
     private final Clock clock;
@@ -97,8 +97,8 @@ final class ProducerStates {
     }
 
     /** Checks epochs and sequences of batches that already carry their offsets. Throws Kafka's exceptions; changes nothing. */
-    Change prepare(MemoryRecords records, AppendTerms terms) {
-        AppendOrigin origin = terms.origin();
+    Change prepare(MemoryRecords records, AppendParams params) {
+        AppendOrigin origin = params.origin();
         Map<Long, ProducerAppendInfo> producers = null;
         List<CompletedTxn> completed = new ArrayList<>(0);
         boolean isVerified = false;
@@ -107,8 +107,8 @@ final class ProducerStates {
                 continue;
             }
             if (batch.isTransactional() && origin != AppendOrigin.REPLICATION) {
-                checkTransaction(batch, terms.guard());
-                checkHolds(batch, terms);
+                checkTransaction(batch, params.guard());
+                checkHolds(batch, params);
                 isVerified |= endsVerification(batch);
             }
             if (producers == null) {
@@ -118,7 +118,7 @@ final class ProducerStates {
                     producers.computeIfAbsent(batch.producerId(), id -> manager.prepareUpdate(id, origin));
             Optional<LogOffsetMetadata> first =
                     batch.isTransactional() ? Optional.of(new LogOffsetMetadata(batch.baseOffset())) : Optional.empty();
-            info.append(batch, first, terms.transactionVersion()).ifPresent(completed::add);
+            info.append(batch, first, params.transactionVersion()).ifPresent(completed::add);
         }
         return producers == null ? Change.NONE : new Change(producers, completed, isVerified);
     }
@@ -144,12 +144,12 @@ final class ProducerStates {
         }
     }
 
-    private void checkHolds(RecordBatch batch, AppendTerms terms) {
+    private void checkHolds(RecordBatch batch, AppendParams params) {
         ProducerStateEntry known = enforcesHolds ? manager.activeProducers().get(batch.producerId()) : null;
         if (known == null) {
             return;
         }
-        holds.check(batch, known, terms.transactionVersion());
+        holds.check(batch, known, params.transactionVersion());
         if (!batch.isControlBatch() && !manager.producerStateManagerConfig().transactionVerificationEnabled()) {
             holds.checkLegacyProducer(batch.producerId()); // Such producers do not pass through beginVerification.
         }

@@ -7,10 +7,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 @FunctionalInterface
 public interface RecordPolicy {
     /**
-     * Looks at whole and sound batches of a client.
+     * Checks a client's batches, which are complete and well formed.
      *
-     * @throws org.apache.kafka.storage.internals.log.RecordValidationException with each record that is refused
-     * @throws org.apache.kafka.common.errors.RetriableException if that cannot be told yet
+     * @throws org.apache.kafka.storage.internals.log.RecordValidationException listing each rejected record
+     * @throws org.apache.kafka.common.errors.RetriableException if validity cannot be determined yet
      */
     void require(MemoryRecords records);
 }

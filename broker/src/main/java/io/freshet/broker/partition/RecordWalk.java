@@ -5,8 +5,8 @@ import io.freshet.storage.format.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
- * Walks the records of an uncompressed v2 batch in place, without allocating. It accepts only what needs no change and no
- * second thought; on any doubt it says no, and Kafka's own validator decides.
+ * Scans the records of an uncompressed v2 batch in place, without allocating. It accepts only batches that are clearly valid and need no
+ * change, and leaves all others to Kafka's validator.
  */
 final class RecordWalk {
     private final ByteBuffer bytes;
@@ -21,12 +21,12 @@ final class RecordWalk {
     }
 
     /**
-     * Whether all {@code count} records are well formed, numbered 0, 1, …, have a timestamp within the bounds and (if
-     * {@code needsKey}) a key, and their greatest timestamp is {@code maxTimestampMs}.
+     * Whether all {@code count} records are well formed, are numbered 0, 1, …, have a timestamp within the bounds and (if {@code needsKey})
+     * a key, and have {@code maxTimestampMs} as their maximum timestamp.
      */
     boolean accepts(
             int count, long baseTimestampMs, long maxTimestampMs, long earliestMs, long latestMs, boolean needsKey) {
-        long greatest = -1;
+        long max = -1;
         for (int i = 0; i < count; i++) {
             int size = varint();
             if (broken || size < 0 || size > end - position) {
@@ -40,7 +40,7 @@ final class RecordWalk {
             if (varint() != i || timestampMs < 0 || timestampMs < earliestMs || timestampMs > latestMs) {
                 return false;
             }
-            greatest = Math.max(greatest, timestampMs);
+            max = Math.max(max, timestampMs);
             int keySize = varint();
             if (keySize < (needsKey ? 0 : -1) || !skip(keySize, recordEnd)) {
                 return false;
@@ -49,7 +49,7 @@ final class RecordWalk {
                 return false;
             }
         }
-        return !broken && position == end && greatest == maxTimestampMs;
+        return !broken && position == end && max == maxTimestampMs;
     }
 
     private boolean skipHeaders(int recordEnd) {

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.kafka.storage.internals.log.LogValidator;
 
-/** Counts refused batches by reason as {@code freshet.produce.rejected}. */
+/** Counts rejected batches by reason in {@code freshet.produce.rejected}. */
 public final class RejectionCounters implements LogValidator.MetricsRecorder {
     private final Counter magic;
     private final Counter offset;

@@ -9,9 +9,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.transaction.AddPartitionsToTxnManager.TransactionSupportedOperation;
 
 /**
- * Asks the coordinator of a transaction, before a partition takes the transaction's first records, whether the partition
- * belongs to it. Without that a late request could begin a transaction that nobody ends, and readers of committed records would
- * wait for ever. Safe for use by many threads; does not block.
+ * Verifies with the coordinator that a partition belongs to a transaction before it accepts the transaction's first records. Otherwise a
+ * late request could start a hanging transaction, which would block read-committed consumers forever. Thread-safe; does not block.
  */
 @FunctionalInterface
 public interface TransactionVerifier {

@@ -7,6 +7,6 @@ public enum WriteMode {
     OPEN,
     /** Only {@link CopiedLog#append}: another cluster orders the records, ends their transactions and deletes them. */
     COPIED,
-    /** Nobody, for a moment. */
+    /** All writes are held temporarily. */
     HELD
 }

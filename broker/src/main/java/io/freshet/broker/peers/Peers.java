@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks all brokers that serve, this one without a detour. Safe for use by many threads; never blocks. */
 public final class Peers implements AutoCloseable {
-    /** A broker that needs longer is left out; whoever asks waits for an answer. */
-    private static final long PATIENCE_MS = 7_000;
+    /** A broker that takes longer is omitted, because the caller is waiting for a response. */
+    private static final long TIMEOUT_MS = 7_000;
 
     /** The subject of {@link #probe}. */
     public static final String PROBE = "probe";
@@ -38,7 +38,7 @@ public final class Peers implements AutoCloseable {
      *
      * @param listener the one on which brokers reach each other
      */
-    public record Self(int nodeId, String listener, Function<Question, CompletableFuture<Object>> answers) {}
+    public record Self(int nodeId, String listener, Function<PeerRequest, CompletableFuture<Object>> handler) {}
 
     /** @param connections opens the way to others; called once, when it is first needed */
     public Peers(Self self, MetadataNode metadata, Scheduler scheduler, Supplier<PeerRequests> connections) {
@@ -49,15 +49,15 @@ public final class Peers implements AutoCloseable {
     }
 
     /**
-     * What brokers said.
+     * The results of querying the brokers.
      *
-     * @param byBroker the answers
-     * @param silent why others gave none
+     * @param byBroker the responses
+     * @param silent the reasons why the other brokers did not respond
      */
-    public record Answers<T>(Map<Integer, T> byBroker, Map<Integer, String> silent) {
-        /** Those of a question that nobody has answered yet. */
-        public static <T> Answers<T> none() {
-            return new Answers<>(Map.of(), Map.of());
+    public record Responses<T>(Map<Integer, T> byBroker, Map<Integer, String> silent) {
+        /** The results before any broker has responded. */
+        public static <T> Responses<T> none() {
+            return new Responses<>(Map.of(), Map.of());
         }
 
         public boolean isNone() {
@@ -66,16 +66,16 @@ public final class Peers implements AutoCloseable {
     }
 
     /** Asks all brokers that are not fenced. Always completes, within seconds. */
-    public <T> CompletableFuture<Answers<T>> askAll(Question question, Class<T> type) {
-        Answers<T> answers = new Answers<>(new TreeMap<>(), new TreeMap<>());
-        CompletableFuture<?>[] asked = metadata.image().cluster().brokers().values().stream()
+    public <T> CompletableFuture<Responses<T>> queryAll(PeerRequest request, Class<T> type) {
+        Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
+        CompletableFuture<?>[] requested = metadata.image().cluster().brokers().values().stream()
                 .filter(broker -> !broker.fenced() || broker.id() == self.nodeId)
-                .map(broker -> ask(broker.id(), question, type).handle((answer, error) -> {
-                    synchronized (answers) {
+                .map(broker -> query(broker.id(), request, type).handle((response, error) -> {
+                    synchronized (responses) {
                         if (error == null) {
-                            answers.byBroker.put(broker.id(), answer);
+                            responses.byBroker.put(broker.id(), response);
                         } else {
-                            answers.silent.put(
+                            responses.silent.put(
                                     broker.id(),
                                     String.valueOf(FreshetException.of(error).getMessage()));
                         }
@@ -83,21 +83,21 @@ public final class Peers implements AutoCloseable {
                     return broker;
                 }))
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(asked).thenApply(done -> answers);
+        return CompletableFuture.allOf(requested).thenApply(done -> responses);
     }
 
-    /** Asks one broker; fails with UNAVAILABLE or INDETERMINATE if it does not answer in time. */
-    public <T> CompletableFuture<T> ask(int brokerId, Question question, Class<T> type) {
-        CompletableFuture<T> answer = brokerId == self.nodeId
-                ? self.answers.apply(question).thenApply(type::cast)
-                : askOther(brokerId, question, type);
-        Scheduler.Cancellable patience = scheduler.schedule(
-                PATIENCE_MS,
-                () -> answer.completeExceptionally(new FreshetException(
+    /** Queries one broker; fails with UNAVAILABLE or INDETERMINATE if it does not respond in time. */
+    public <T> CompletableFuture<T> query(int brokerId, PeerRequest request, Class<T> type) {
+        CompletableFuture<T> response = brokerId == self.nodeId
+                ? self.handler.apply(request).thenApply(type::cast)
+                : queryOther(brokerId, request, type);
+        Scheduler.Cancellable timeout = scheduler.schedule(
+                TIMEOUT_MS,
+                () -> response.completeExceptionally(new FreshetException(
                         ErrorKind.INDETERMINATE,
-                        "Broker " + brokerId + " did not respond within " + PATIENCE_MS / 1000 + " s")));
-        answer.whenComplete((value, error) -> patience.cancel());
-        return answer;
+                        "Broker " + brokerId + " did not respond within " + TIMEOUT_MS / 1000 + " s")));
+        response.whenComplete((value, error) -> timeout.cancel());
+        return response;
     }
 
     /**
@@ -105,14 +105,14 @@ public final class Peers implements AutoCloseable {
      * an error because they do not know the subject.
      */
     public CompletableFuture<Errors> probe(int brokerId) {
-        return send(brokerId, Question.about(PROBE)).thenApply(EnvelopeResponse::error);
+        return send(brokerId, PeerRequest.about(PROBE)).thenApply(EnvelopeResponse::error);
     }
 
-    private <T> CompletableFuture<T> askOther(int brokerId, Question question, Class<T> type) {
-        return send(brokerId, question).thenApply(response -> read(response, brokerId, type));
+    private <T> CompletableFuture<T> queryOther(int brokerId, PeerRequest request, Class<T> type) {
+        return send(brokerId, request).thenApply(response -> read(response, brokerId, type));
     }
 
-    private CompletableFuture<EnvelopeResponse> send(int brokerId, Question question) {
+    private CompletableFuture<EnvelopeResponse> send(int brokerId, PeerRequest request) {
         BrokerRegistration broker = metadata.image().cluster().broker(brokerId);
         Node node = broker == null ? null : broker.node(self.listener).orElse(null);
         PeerRequests requests = node == null ? null : requests();
@@ -120,7 +120,7 @@ public final class Peers implements AutoCloseable {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE, "Broker " + brokerId + " is currently unreachable; retry"));
         }
-        return requests.send(node, EnvelopeProtocol.BROKER_QUERY.wrap(Question.encode(question)))
+        return requests.send(node, EnvelopeProtocol.BROKER_QUERY.wrap(PeerRequest.encode(request)))
                 .thenApply(EnvelopeResponse.class::cast);
     }
 
@@ -134,7 +134,7 @@ public final class Peers implements AutoCloseable {
                     ErrorKind.UNAVAILABLE,
                     "Broker " + brokerId + " returned error " + response.error() + "; " + advice);
         }
-        return Question.decode(response.responseData(), type);
+        return PeerRequest.decode(response.responseData(), type);
     }
 
     private synchronized @Nullable PeerRequests requests() {

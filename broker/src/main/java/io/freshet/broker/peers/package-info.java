@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What brokers ask each other for the console: questions and answers in JSON, in Kafka's ENVELOPE requests on the listener between brokers,
- * which clients are not told of. The connections are made when the first question is asked.
+ * Inter-broker queries for the console. Requests and responses are JSON, carried on the inter-broker listener by Kafka's ENVELOPE API,
+ * which is not advertised to clients. Connections are opened on the first request.
  */
 @NullMarked
 package io.freshet.broker.peers;

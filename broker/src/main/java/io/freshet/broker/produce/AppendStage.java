@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.produce;
 
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.common.buffer.SharedBytes;
@@ -46,18 +46,18 @@ final class AppendStage {
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private final AppendTargets partitions;
-    private final Rights rights;
+    private final Permissions permissions;
     private final Clock clock;
     private final ForwardedAppends forwarded;
     private final Counter bytesIn;
     private final ConcurrentLinkedQueue<PendingProduce> pending = new ConcurrentLinkedQueue<>();
-    private final RefusedBatches refused = new RefusedBatches();
+    private final RejectedBatchOrder rejectedBatches = new RejectedBatchOrder();
 
-    AppendStage(AppendTargets partitions, Rights rights, Clock clock, MeterRegistry meters) {
+    AppendStage(AppendTargets partitions, Permissions permissions, Clock clock, MeterRegistry meters) {
         this.partitions = partitions;
-        this.rights = rights;
+        this.permissions = permissions;
         this.clock = clock;
-        this.forwarded = new ForwardedAppends(refused, partitions.led().mayServe(), clock);
+        this.forwarded = new ForwardedAppends(rejectedBatches, partitions.led().mayServe(), clock);
         this.bytesIn = meters.counter("freshet.produce.bytes");
     }
 
@@ -65,7 +65,7 @@ final class AppendStage {
         try {
             append(call);
         } catch (RuntimeException e) {
-            Replies.fail(call.request(), e);
+            AsyncResponses.fail(call.request(), e);
         }
     }
 
@@ -73,25 +73,25 @@ final class AppendStage {
         KafkaRequest request = call.request();
         ProduceRequest body = call.body();
         short acks = body.acks();
-        PendingProduce answer = new PendingProduce(request, body.data(), partitions.led());
-        Predicate<String> isWritable = rights.topics(request, AclOperation.WRITE);
+        PendingProduce response = new PendingProduce(request, body.data(), partitions.led());
+        Predicate<String> isWritable = permissions.topics(request, AclOperation.WRITE);
         for (ProducePart part : ProducePart.of(body.data())) {
-            append(call, part, isWritable, answer);
+            append(call, part, isWritable, response);
         }
         if (acks == 0) {
-            answer.finishWithoutAnswer();
-        } else if (!answer.seal(call.deadlineNanos()) && acks == ACKS_ALL) {
-            pending.add(answer);
+            response.finishWithoutResponse();
+        } else if (!response.seal(call.deadlineNanos()) && acks == ACKS_ALL) {
+            pending.add(response);
         }
     }
 
-    private void append(VerifiedRequest call, ProducePart part, Predicate<String> isWritable, PendingProduce answer) {
+    private void append(VerifiedRequest call, ProducePart part, Predicate<String> isWritable, PendingProduce response) {
         TopicProduceData topic = part.topic();
         PartitionProduceData partition = part.partition();
         KafkaRequest request = call.request();
         ProduceRequest body = call.body();
         ProducerBatch batch = ProducerBatch.of(part);
-        PendingProduce.Slot slot = answer.slot(topic, partition.index(), error -> recordFailure(batch, error));
+        PendingProduce.Slot slot = response.slot(topic, partition.index(), error -> recordFailure(batch, error));
         try {
             TopicPartition target = target(request, topic, partition.index());
             slot.resolved(target);
@@ -101,9 +101,9 @@ final class AppendStage {
             if (partition.records() instanceof RejectedBatch rejected) {
                 throw rejected.error().exception(rejected.message());
             }
-            ApiException refusal = call.verified().refusals().get(target);
-            if (refusal != null) {
-                throw refusal;
+            ApiException rejection = call.verified().rejections().get(target);
+            if (rejection != null) {
+                throw rejection;
             }
             Partition log = partitions.require(target);
             slot.found(log.load().topic());
@@ -113,7 +113,7 @@ final class AppendStage {
             checkWritable(request, target);
             MemoryRecords records = (MemoryRecords) partition.records();
             if (batch != null && request.mayChangePath()) {
-                refused.requireFirstBatch(batch, log, clock.nanoTime());
+                rejectedBatches.requireFirstBatch(batch, log, clock.nanoTime());
             }
             WriteRouter router = partitions.forwarderOf(target.topic(), records.firstBatch());
             if (router != null) {
@@ -123,19 +123,19 @@ final class AppendStage {
                 return;
             }
             if (batch != null) {
-                refused.requireOrder(batch, log, clock.nanoTime());
+                rejectedBatches.requireOrder(batch, log, clock.nanoTime());
             }
             bytesIn.increment(records.sizeInBytes());
             SharedBytes memory = request.retainedPart(records.buffer());
             Appended appended;
             slot.appending(log.logStartOffset());
             try {
-                appended = log.append(records, memory, terms(call.verified().guardOf(target)));
+                appended = log.append(records, memory, params(call.verified().guardOf(target)));
             } finally {
                 memory.release();
             }
             if (batch != null) {
-                refused.appended(batch, log);
+                rejectedBatches.appended(batch, log);
             }
             log.load().produced(records.sizeInBytes(), request.clientZone());
             slot.appended(log, appended);
@@ -146,7 +146,7 @@ final class AppendStage {
 
     private void recordFailure(@Nullable ProducerBatch batch, Errors error) {
         if (batch != null) {
-            refused.failed(batch, error, clock.nanoTime());
+            rejectedBatches.failed(batch, error, clock.nanoTime());
         }
     }
 
@@ -156,10 +156,10 @@ final class AppendStage {
         }
     }
 
-    private static AppendTerms terms(VerificationGuard guard) {
+    private static AppendParams params(VerificationGuard guard) {
         return guard.equals(VerificationGuard.SENTINEL)
-                ? AppendTerms.CLIENT
-                : new AppendTerms(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN);
+                ? AppendParams.CLIENT
+                : new AppendParams(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN);
     }
 
     private static void checkAcks(short acks) {
@@ -208,7 +208,7 @@ final class AppendStage {
 
     /** Responds to requests that have timed out; what they appended may still become durable. */
     void expire(long nowNanos) {
-        refused.expire(nowNanos);
-        pending.removeIf(answer -> answer.isAnswered() || answer.expireAt(nowNanos));
+        rejectedBatches.expire(nowNanos);
+        pending.removeIf(response -> response.hasResponse() || response.expireAt(nowNanos));
     }
 }

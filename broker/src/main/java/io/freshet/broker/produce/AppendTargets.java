@@ -61,7 +61,7 @@ public record AppendTargets(
         return current != null && current.isForwarded(topic, batch) ? current : null;
     }
 
-    /** As {@link LedPartitions#require}, but not one that has failed and is about to be opened anew. */
+    /** Like {@link LedPartitions#require}, but rejects a partition that has failed and is about to be reopened. */
     Partition require(TopicPartition partition) {
         Partition log = led.require(partition, Uuid.ZERO_UUID, Optional.empty());
         if (log.isFailed()) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Passes batches to a {@link WriteRouter}, and turns their results into responses. A batch is sent and acknowledged only while this
  * broker leads its partition, because the next leader does not know that it is in flight. Thread-safe.
  */
-record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock clock) {
+record ForwardedAppends(RejectedBatchOrder rejectedBatches, BooleanSupplier mayServe, Clock clock) {
     void forward(
             WriteRouter router,
             Partition log,
@@ -60,7 +60,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
             throw new TimeoutException("The request timed out before it could be forwarded; retry");
         }
         if (batch != null) {
-            refused.requireOrder(batch, log, clock.nanoTime());
+            rejectedBatches.requireOrder(batch, log, clock.nanoTime());
         }
     }
 
@@ -71,7 +71,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
             return;
         }
         if (batch != null) {
-            refused.appended(batch, log);
+            rejectedBatches.appended(batch, log);
         }
         log.sourceHas(written.endOffset());
         slot.appended(

@@ -16,11 +16,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps requests back while the storage that they append to is overloaded, or a partition is on the move, and serves them in order of arrival when it has room
- * again, so that a store slower than its producers slows them down instead of refusing them. A connection's requests keep
- * their order: once one is held, all its later ones are, until the last held one has been served. Other connections' requests
- * to storage that has room go on. The bytes of held ones stay charged to the request memory, which bounds them. Safe for use
- * by many threads; one at a time serves.
+ * Holds requests while their storage is overloaded or a partition is moving, and serves them in arrival order when capacity is available,
+ * so that a slow store applies backpressure to producers instead of rejecting their requests. Order is preserved per connection: once a
+ * request is held, all later ones are held until the last has been served. Other connections' requests to storage with capacity proceed.
+ * Held requests stay charged to the request memory, which bounds them. Thread-safe; one thread at a time serves requests.
  */
 final class HeldRequests<T> {
     private record Held<T>(T request, long deadlineNanos) {}
@@ -66,7 +65,10 @@ final class HeldRequests<T> {
         }
     }
 
-    /** Some storage became overloaded, or has room again; {@code isAnyOverloaded} tells whether any is. Any thread; short. */
+    /**
+     * Called when some storage becomes overloaded or recovers; {@code isAnyOverloaded} is the overall state. May be called from any thread
+     * and returns quickly.
+     */
     void overloaded(boolean isAnyOverloaded) {
         synchronized (this) {
             overloaded = isAnyOverloaded;
@@ -84,20 +86,19 @@ final class HeldRequests<T> {
     }
 
     /**
-     * Takes out the requests whose deadline has passed, and those behind them on the same connection. A partition accepts any
-     * first sequence from a producer that it does not know, so a producer's second batch, served after its first was refused,
-     * would shut out the first for good.
+     * Removes expired requests and the later requests of their connections. A partition accepts any first sequence from an unknown
+     * producer, so serving a producer's second batch after rejecting its first would exclude the first permanently.
      *
      * @param onExpired is called for each of them before a later request of its connection can be served; must be short
      */
     synchronized List<T> expired(long nowNanos, Consumer<T> onExpired) {
         List<T> late = new ArrayList<>();
-        Set<String> refused = new HashSet<>();
+        Set<String> rejected = new HashSet<>();
         queue.removeIf(held -> {
             String from = connection.apply(held.request());
-            boolean isLate = refused.contains(from) || nowNanos - held.deadlineNanos() >= 0;
+            boolean isLate = rejected.contains(from) || nowNanos - held.deadlineNanos() >= 0;
             if (isLate) {
-                refused.add(from);
+                rejected.add(from);
                 late.add(held.request());
                 onExpired.accept(held.request());
                 left(held.request());

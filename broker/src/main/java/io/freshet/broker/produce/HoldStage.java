@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.produce;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.protocol.KafkaRequest;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +30,7 @@ final class HoldStage {
         this.held = new HeldRequests<>(scheduler, call -> call.request().connectionId(), this::mustWait, next::handle);
     }
 
-    void handle(KafkaRequest request, Verified verified) {
+    void handle(KafkaRequest request, VerificationResult verified) {
         if (!isRouterHolding && partitions.isRouterHolding()) {
             startPollingRouter();
         }
@@ -44,12 +44,12 @@ final class HoldStage {
 
     synchronized void overloaded(boolean isOverloadedNow) {
         isOverloaded = isOverloadedNow;
-        lookAgain();
+        checkAgain();
     }
 
     synchronized void moving(boolean isMovingNow) {
         isMoving = isMovingNow;
-        lookAgain();
+        checkAgain();
     }
 
     private synchronized void startPollingRouter() {
@@ -63,7 +63,7 @@ final class HoldStage {
 
     private synchronized void pollRouter() {
         isRouterHolding = partitions.isRouterHolding();
-        lookAgain();
+        checkAgain();
         if (isRouterHolding) {
             scheduler.schedule(ROUTER_POLL_MS, this::pollRouter);
         }
@@ -83,17 +83,17 @@ final class HoldStage {
     }
 
     /** What requests wait for may be over by the clock alone. */
-    private synchronized void lookAgain() {
+    private synchronized void checkAgain() {
         held.overloaded(isOverloaded || isMoving || isRouterHolding);
     }
 
     void expire(long nowNanos) {
         for (VerifiedRequest late : held.expired(nowNanos, next::recordTimeout)) {
-            Replies.fail(
+            AsyncResponses.fail(
                     late.request(),
                     new TimeoutException(
                             "The request timed out while it waited for uploads to catch up, or for a partition or linked topic to move. No records were appended; retry."));
         }
-        lookAgain();
+        checkAgain();
     }
 }

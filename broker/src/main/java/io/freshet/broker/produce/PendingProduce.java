@@ -40,14 +40,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One produce request on its way to its answer. Slots are made by the request's event loop only; each slot is filled once,
- * by whichever thread completes its append; who fills the last one, or expires the request, answers.
+ * A produce request in progress. Only the request's event loop creates slots. Each slot is filled once, by the thread that completes its
+ * append. The thread that fills the last slot or expires the request sends the response.
  */
 final class PendingProduce {
     private static final Logger LOG = LoggerFactory.getLogger(PendingProduce.class);
     private static final short LEADER_HINTS_VERSION = 10;
 
-    /** Refusals that in Kafka too do not tell where the log starts. */
+    /** Errors whose responses omit the log start offset, as in Kafka. */
     private static final Set<Errors> WITHOUT_LOG_START = EnumSet.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.NOT_LEADER_OR_FOLLOWER,
@@ -59,13 +59,13 @@ final class PendingProduce {
 
     private final KafkaRequest request;
     private final LedPartitions<Partition> partitions;
-    private final ProduceResponseData answer = new ProduceResponseData();
+    private final ProduceResponseData response = new ProduceResponseData();
     private final List<Slot> slots;
     /** One for each slot that is not filled yet, and one until {@link #seal}. */
     private final AtomicInteger open = new AtomicInteger(1);
 
-    private final AtomicBoolean answered = new AtomicBoolean();
-    /** Of a request without an answer: completes when its records can be read. */
+    private final AtomicBoolean responded = new AtomicBoolean();
+    /** For a request without a response, completes when its records are readable. */
     private final CompletableFuture<Void> effect = new CompletableFuture<>();
 
     private final boolean isSilent;
@@ -84,10 +84,10 @@ final class PendingProduce {
      * @param onFailure receives the partition's error, if there is one, before the response is sent
      */
     Slot slot(TopicProduceData topic, int partition, Consumer<Errors> onFailure) {
-        TopicProduceResponse ofTopic = answer.responses().find(topic.name(), topic.topicId());
+        TopicProduceResponse ofTopic = response.responses().find(topic.name(), topic.topicId());
         if (ofTopic == null) {
             ofTopic = new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
-            answer.responses().add(ofTopic);
+            response.responses().add(ofTopic);
         }
         PartitionProduceResponse place = new PartitionProduceResponse().setIndex(partition);
         ofTopic.partitionResponses().add(place);
@@ -97,18 +97,18 @@ final class PendingProduce {
         return slot;
     }
 
-    /** All slots have been made. Returns whether the answer has left already; if not, {@code deadline} bounds the wait. */
+    /** Called after all slots are created. Returns whether the response was already sent; if not, {@code deadline} bounds the wait. */
     boolean seal(long deadline) {
         deadlineNanos = deadline;
         filled();
-        return answered.get();
+        return responded.get();
     }
 
-    boolean isAnswered() {
-        return answered.get();
+    boolean hasResponse() {
+        return responded.get();
     }
 
-    /** Answers slots that are still open with REQUEST_TIMED_OUT if the deadline has passed. */
+    /** Fails the remaining open slots with REQUEST_TIMED_OUT if the deadline has passed. */
     boolean expireAt(long nowNanos) {
         if (nowNanos - deadlineNanos < 0) {
             return false;
@@ -119,8 +119,8 @@ final class PendingProduce {
         return true;
     }
 
-    /** acks=0, in place of {@link #seal}: nobody is told, unless something fails; then the connection ends, as in Kafka. */
-    void finishWithoutAnswer() {
+    /** Replaces {@link #seal} for acks=0. No response is sent, and a failure closes the connection, as in Kafka. */
+    void finishWithoutResponse() {
         for (Slot slot : slots) {
             Throwable failure = slot.failure;
             if (failure != null) {
@@ -133,7 +133,7 @@ final class PendingProduce {
     }
 
     private void filled() {
-        if (open.decrementAndGet() == 0 && answered.compareAndSet(false, true)) {
+        if (open.decrementAndGet() == 0 && responded.compareAndSet(false, true)) {
             if (isSilent) {
                 settle();
                 return;
@@ -141,7 +141,7 @@ final class PendingProduce {
             if (request.header().apiVersion() >= LEADER_HINTS_VERSION) {
                 addLeaderHints();
             }
-            request.respond(new ProduceResponse(answer));
+            request.respond(new ProduceResponse(response));
         }
     }
 
@@ -174,8 +174,8 @@ final class PendingProduce {
         }
         place.setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(leader.leader).setLeaderEpoch(leader.leaderEpoch));
         for (Node node : address.values()) {
-            if (answer.nodeEndpoints().find(node.id()) == null) {
-                answer.nodeEndpoints()
+            if (response.nodeEndpoints().find(node.id()) == null) {
+                response.nodeEndpoints()
                         .add(new ProduceResponseData.NodeEndpoint()
                                 .setNodeId(node.id())
                                 .setHost(node.host())
@@ -185,7 +185,7 @@ final class PendingProduce {
         }
     }
 
-    /** One partition's part of the answer. */
+    /** One partition's part of the response. */
     final class Slot {
         private final PartitionProduceResponse place;
         private final Consumer<Errors> onFailure;
@@ -210,7 +210,7 @@ final class PendingProduce {
             topic.produceRequested();
         }
 
-        /** From here on a refusal is the log's own. */
+        /** Any rejection after this call comes from the log itself. */
         void appending(long startOffset) {
             logStartOffset = startOffset;
         }

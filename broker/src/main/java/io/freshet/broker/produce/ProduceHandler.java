@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.produce;
 
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link VerifiedOrder}: a transactional request <b>waits</b> for its coordinator.
  *   <li>{@link HoldStage}: the request <b>waits</b> while a WAL is full, a partition moves, or {@link WriteRouter#isHeld}.
  *   <li>{@link AppendStage} rejects each batch, appends it, or passes it to {@link WriteRouter#forward}, where it <b>waits</b> for the
- *       partition's earlier forwarded batches. {@link RefusedBatches} keeps it from overtaking a batch that will be retried.
+ *       partition's earlier forwarded batches. {@link RejectedBatchOrder} keeps it from overtaking a batch that will be retried.
  *   <li>{@link PendingProduce}: the response <b>waits</b> until each batch is durable or has failed.
  * </ol>
  *
@@ -67,12 +67,12 @@ public final class ProduceHandler implements RequestHandler {
             Clock clock,
             Scheduler scheduler,
             MeterRegistry meters,
-            Rights rights) {
+            Permissions permissions) {
         this.partitions = partitions;
         this.clock = clock;
-        this.append = new AppendStage(partitions, rights, clock, meters);
+        this.append = new AppendStage(partitions, permissions, clock, meters);
         this.hold = new HoldStage(partitions, scheduler, append);
-        TransactionChecks checks = new TransactionChecks(partitions, verifier, verifiesAdded, rights);
+        TransactionChecks checks = new TransactionChecks(partitions, verifier, verifiesAdded, permissions);
         this.verification = new VerifiedOrder<>(KafkaRequest::connectionId, checks::begin, hold::handle);
         scheduler.scheduleRepeatedly(EXPIRY_PERIOD_MS, this::expire);
     }
@@ -104,13 +104,13 @@ public final class ProduceHandler implements RequestHandler {
         ProduceRequest body = (ProduceRequest) request.body();
         partitions.adapt(body);
         if (body.transactionalId() == null) {
-            hold.handle(request, Verified.NOT_NEEDED);
+            hold.handle(request, VerificationResult.NOT_NEEDED);
             return;
         }
         try {
             TransactionChecks.requireOneProducer(body);
         } catch (InvalidPidMappingException e) {
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
             return;
         }
         verification.handle(request);

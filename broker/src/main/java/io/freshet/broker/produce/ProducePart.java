@@ -21,8 +21,8 @@ public record ProducePart(TopicProduceData topic, PartitionProduceData partition
     private record Key(String topic, Uuid topicId, int partition) {}
 
     /**
-     * The parts of a request. Of a partition that it names several times only what stands last is taken, as Kafka does: there
-     * is one place in the answer for it.
+     * Splits a request into parts. As in Kafka, only the last entry of a duplicate partition is used, because the response has one entry
+     * per partition.
      */
     public static Collection<ProducePart> of(ProduceRequestData data) {
         List<ProducePart> all = new ArrayList<>();

@@ -2,7 +2,7 @@
 package io.freshet.broker.produce;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.broker.partition.TransactionVerifier.Producer;
 import io.freshet.protocol.KafkaRequest;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param isEnabled whether partitions that clients added themselves are verified
  */
 record TransactionChecks(
-        AppendTargets partitions, TransactionVerifier verifier, BooleanSupplier isEnabled, Rights rights) {
+        AppendTargets partitions, TransactionVerifier verifier, BooleanSupplier isEnabled, Permissions permissions) {
     /**
      * The coordinator is asked about one producer per request, so a batch of another one would start a transaction that no
      * coordinator ends. As in Kafka, the whole request is rejected.
@@ -60,7 +60,7 @@ record TransactionChecks(
      * Begins the verification of {@code request}, which has passed {@link #requireOneProducer}; empty if there is nothing to
      * verify.
      */
-    Optional<CompletableFuture<Verified>> begin(KafkaRequest request) {
+    Optional<CompletableFuture<VerificationResult>> begin(KafkaRequest request) {
         ProduceRequest body = (ProduceRequest) request.body();
         String transactionalId = body.transactionalId();
         if (transactionalId == null) {
@@ -73,14 +73,14 @@ record TransactionChecks(
             return Optional.empty();
         }
         Map<TopicPartition, VerificationGuard> guards = new HashMap<>();
-        Map<TopicPartition, ApiException> refusals = new HashMap<>();
-        Predicate<String> isWritable = rights.topics(request, AclOperation.WRITE);
+        Map<TopicPartition, ApiException> rejections = new HashMap<>();
+        Predicate<String> isWritable = permissions.topics(request, AclOperation.WRITE);
         Producer producer = null;
         for (ProducePart part : ProducePart.of(body.data())) {
             RecordBatch batch = firstTransactional(part);
             String topic = partitions.topicOf(part.topic().name(), part.topic().topicId());
             if (batch == null || topic == null || !isWritable.test(topic)) {
-                continue; // The append says what is wrong.
+                continue; // The append reports the error.
             }
             producer = new Producer(transactionalId, batch.producerId(), batch.producerEpoch());
             TopicPartition partition =
@@ -99,13 +99,13 @@ record TransactionChecks(
                     guards.put(partition, guard);
                 }
             } catch (RuntimeException e) {
-                refusals.put(partition, KafkaErrors.recordExceptionOf(e));
+                rejections.put(partition, KafkaErrors.recordExceptionOf(e));
             }
         }
-        if (producer == null || (guards.isEmpty() && refusals.isEmpty())) {
+        if (producer == null || (guards.isEmpty() && rejections.isEmpty())) {
             return Optional.empty();
         }
-        return Optional.of(ask(producer, support, guards, refusals));
+        return Optional.of(query(producer, support, guards, rejections));
     }
 
     private static @Nullable RecordBatch firstTransactional(ProducePart part) {
@@ -113,13 +113,13 @@ record TransactionChecks(
         return first != null && first.isTransactional() && first.hasProducerId() ? first : null;
     }
 
-    private CompletableFuture<Verified> ask(
+    private CompletableFuture<VerificationResult> query(
             Producer producer,
             TransactionSupportedOperation support,
             Map<TopicPartition, VerificationGuard> guards,
-            Map<TopicPartition, ApiException> refusals) {
+            Map<TopicPartition, ApiException> rejections) {
         if (guards.isEmpty()) {
-            return CompletableFuture.completedFuture(new Verified(guards, refusals));
+            return CompletableFuture.completedFuture(new VerificationResult(guards, rejections));
         }
         return verifier.verify(producer, guards.keySet(), support).handle((errors, failure) -> {
             for (TopicPartition partition : guards.keySet()) {
@@ -127,15 +127,16 @@ record TransactionChecks(
                         ? errors.getOrDefault(partition, Errors.NONE)
                         : Errors.COORDINATOR_NOT_AVAILABLE;
                 if (error != Errors.NONE) {
-                    refusals.put(partition, refusal(partition, error, support));
+                    rejections.put(partition, rejection(partition, error, support));
                 }
             }
-            return new Verified(guards, refusals);
+            return new VerificationResult(guards, rejections);
         });
     }
 
-    /** Producers of any age repeat a request that is told of too few replicas, without asking for metadata first. */
-    private static ApiException refusal(TopicPartition partition, Errors error, TransactionSupportedOperation support) {
+    /** Producers of all versions retry after a not-enough-replicas error without refreshing metadata first. */
+    private static ApiException rejection(
+            TopicPartition partition, Errors error, TransactionSupportedOperation support) {
         return switch (error) {
             case INVALID_TXN_STATE -> error.exception(partition + " was not added to the transaction");
             case NETWORK_EXCEPTION, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR ->

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class VerifiedOrder<T> {
     private final Function<T, String> connection;
-    private final Function<T, Optional<CompletableFuture<Verified>>> verify;
-    private final BiConsumer<T, Verified> serve;
+    private final Function<T, Optional<CompletableFuture<VerificationResult>>> verify;
+    private final BiConsumer<T, VerificationResult> serve;
     /** Requests behind one that waits, by connection; guarded by this object's lock, as are the queues. */
     private final Map<String, Deque<T>> waiting = new HashMap<>();
 
@@ -32,8 +32,8 @@ final class VerifiedOrder<T> {
      */
     VerifiedOrder(
             Function<T, String> connection,
-            Function<T, Optional<CompletableFuture<Verified>>> verify,
-            BiConsumer<T, Verified> serve) {
+            Function<T, Optional<CompletableFuture<VerificationResult>>> verify,
+            BiConsumer<T, VerificationResult> serve) {
         this.connection = connection;
         this.verify = verify;
         this.serve = serve;
@@ -49,9 +49,9 @@ final class VerifiedOrder<T> {
                 return;
             }
         }
-        Optional<CompletableFuture<Verified>> verification = verify.apply(request);
+        Optional<CompletableFuture<VerificationResult>> verification = verify.apply(request);
         if (verification.isEmpty()) {
-            serve.accept(request, Verified.NOT_NEEDED);
+            serve.accept(request, VerificationResult.NOT_NEEDED);
             return;
         }
         synchronized (this) {
@@ -60,7 +60,7 @@ final class VerifiedOrder<T> {
         serveWhenVerified(from, request, verification.get());
     }
 
-    private void serveWhenVerified(String from, T request, CompletableFuture<Verified> verification) {
+    private void serveWhenVerified(String from, T request, CompletableFuture<VerificationResult> verification) {
         verification.thenAccept(verified -> {
             serve.accept(request, verified);
             serveRest(from);
@@ -69,12 +69,12 @@ final class VerifiedOrder<T> {
 
     private void serveRest(String from) {
         for (T next = next(from); next != null; next = next(from)) {
-            Optional<CompletableFuture<Verified>> verification = verify.apply(next);
+            Optional<CompletableFuture<VerificationResult>> verification = verify.apply(next);
             if (verification.isPresent()) {
                 serveWhenVerified(from, next, verification.get());
                 return;
             }
-            serve.accept(next, Verified.NOT_NEEDED);
+            serve.accept(next, VerificationResult.NOT_NEEDED);
         }
     }
 

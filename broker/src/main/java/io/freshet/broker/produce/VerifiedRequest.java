@@ -6,7 +6,7 @@ import io.freshet.protocol.KafkaRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 
 /** A produce request, with the result of its transaction's verification. */
-record VerifiedRequest(KafkaRequest request, Verified verified) {
+record VerifiedRequest(KafkaRequest request, VerificationResult verified) {
     ProduceRequest body() {
         return (ProduceRequest) request.body();
     }

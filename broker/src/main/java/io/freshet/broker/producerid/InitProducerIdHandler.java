@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.producerid;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.Optional;
@@ -14,15 +14,12 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.utils.internals.ProducerIdAndEpoch;
 
-/**
- * Gives a producer its id and epoch: an idempotent one a new id, one with a transactional id what the coordinator of its
- * transactions says.
- */
+/** Assigns a producer id and epoch. An idempotent producer gets a new id; a transactional producer gets both from its coordinator. */
 public final class InitProducerIdHandler implements RequestHandler {
     private final ProducerIds ids;
     private final Transactional transactional;
 
-    /** Answers requests that have a transactional id, which is not empty. */
+    /** Handles requests with a non-empty transactional id. */
     @FunctionalInterface
     public interface Transactional {
         /** @param expected what the producer knows of itself, if it goes on after an error */
@@ -43,7 +40,7 @@ public final class InitProducerIdHandler implements RequestHandler {
             throw new InvalidRequestException("transactional.id must not be empty");
         }
         Optional<ProducerIdAndEpoch> expected = expected(body.data());
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 transactionalId == null
                         ? ids.take()

@@ -23,7 +23,7 @@ public final class ProducerIds {
     /** Share of a block that is given out before the next one is asked for; Kafka's own figure. */
     private static final double PREFETCH_THRESHOLD = 0.9;
 
-    /** Callers that may wait for a block; more are told to come back, which their clients do by themselves. */
+    /** The maximum number of callers waiting for a block. Further callers get an error that clients retry automatically. */
     private static final int MAX_WAITERS = 100_000;
 
     private final Supplier<CompletableFuture<IdRange>> allocate;
@@ -34,7 +34,7 @@ public final class ProducerIds {
     private long nextId;
     private boolean isAllocating;
 
-    /** @param allocate asks the quorum for a block; a failure is told to everyone who waits, and asked again by the next caller */
+    /** @param allocate requests a block from the quorum; a failure is reported to all waiters, and the next caller retries */
     public ProducerIds(Supplier<CompletableFuture<IdRange>> allocate) {
         this(allocate, () -> 0);
     }
@@ -50,7 +50,7 @@ public final class ProducerIds {
         return next().exceptionallyCompose(error -> CompletableFuture.failedFuture(retriable(error)));
     }
 
-    /** A quorum that does not answer now is, to a producer, a coordinator that is not ready: it retries by itself. */
+    /** An unavailable quorum is reported as a coordinator that is not ready, so that the producer retries automatically. */
     private static Throwable retriable(Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
         return cause instanceof ApiException

@@ -21,8 +21,7 @@ import org.apache.kafka.server.quota.ClientQuotaManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas that are in force on this broker, as the cluster's metadata say. Until the first one is set nothing is counted. Safe
- * for use by many threads.
+ * The quotas that apply on this broker according to the cluster metadata. Nothing is measured until the first quota is set. Thread-safe.
  */
 public final class ClientQuotas implements AutoCloseable {
     private final QuotaConfig config;

@@ -91,7 +91,7 @@ public record ConnectionQuotas(
         return overrides;
     }
 
-    /** Tells {@code server} the limits now and whenever they may have changed. */
+    /** Passes the limits to {@code server} now and whenever they may have changed. */
     public void follow(MetadataNode metadata, Consumer<ConnectionLimits> server) {
         metadata.addListener((delta, image) -> {
             if (delta.configsDelta() != null

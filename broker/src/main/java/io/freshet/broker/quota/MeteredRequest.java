@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request whose bytes and time are counted. The answer is sent at once and says how long the client has to pause; its connection
- * is not read for so long, whatever the client makes of that.
+ * A request whose bytes and time are metered. The response is sent immediately and includes the throttle time. The connection is not read
+ * for that time, whether or not the client honors it.
  */
 final class MeteredRequest extends DelegatingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(MeteredRequest.class);
@@ -67,18 +67,18 @@ final class MeteredRequest extends DelegatingRequest {
             }
             return true;
         } catch (ThrottlingQuotaExceededException e) {
-            return false; // the answer will say for how long
+            return false; // the response will include the throttle time
         }
     }
 
-    /** One answer must not be larger than what the client may fetch in all the time that is looked at. */
+    /** A response must not exceed what the client may fetch in the whole quota window. */
     private int limited(int maxBytes) {
-        double most =
+        double max =
                 meters.fetch().maxValueInQuotaWindow(session, request.header().clientId());
-        return (int) Math.min(maxBytes, most);
+        return (int) Math.min(maxBytes, max);
     }
 
-    /** The handler has returned; the answer may come later. */
+    /** Called when the handler has returned; the response may follow later. */
     void handled() {
         threadNanos = meters.time().nanoseconds() - beganNanos;
     }

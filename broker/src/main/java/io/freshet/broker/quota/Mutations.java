@@ -7,7 +7,7 @@ import org.apache.kafka.server.quota.ControllerMutationQuota;
 
 /** Requests that change topics, and which quota each is held to. */
 final class Mutations {
-    /** From these versions on clients understand that they are refused; older ones are slowed down only. */
+    /** From these versions on, clients understand a quota rejection; older ones are only throttled. */
     private static final short STRICT_CREATE_TOPICS = 6;
 
     private static final short STRICT_DELETE_TOPICS = 5;

@@ -2,8 +2,8 @@
 package io.freshet.broker.quota;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.AuditLog;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.KafkaRequest;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ public record QuotaApis(MetadataNode metadata) {
 
     private void alter(KafkaRequest request) {
         AlterClientQuotasRequest body = (AlterClientQuotasRequest) request.body();
-        Replies.whenDone(request, metadata.controller().alterClientQuotas(body.data()), altered -> {
+        AsyncResponses.whenDone(request, metadata.controller().alterClientQuotas(body.data()), altered -> {
             if (!body.validateOnly()) {
                 audit(request, body, altered);
             }
@@ -42,9 +42,9 @@ public record QuotaApis(MetadataNode metadata) {
     }
 
     private static void audit(
-            KafkaRequest request, AlterClientQuotasRequest body, AlterClientQuotasResponseData answer) {
+            KafkaRequest request, AlterClientQuotasRequest body, AlterClientQuotasResponseData response) {
         Set<Map<String, String>> changed = new HashSet<>();
-        for (var entry : answer.entries()) {
+        for (var entry : response.entries()) {
             if (entry.errorCode() == Errors.NONE.code()) {
                 Map<String, String> entity = new HashMap<>(); // the name of a default is null
                 entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
@@ -53,6 +53,6 @@ public record QuotaApis(MetadataNode metadata) {
         }
         body.entries().stream()
                 .filter(change -> changed.contains(change.entity().entries()))
-                .forEach(change -> Audit.changed(request, "changed quotas: " + change));
+                .forEach(change -> AuditLog.changed(request, "changed quotas: " + change));
     }
 }

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the log start of each open partition past the segments that {@code retention.ms} or {@code retention.bytes} give
- * up, if the topic's {@code cleanup.policy} has {@code delete}. Only committed segments go, oldest first and whole. A
- * partition that fails is tried again in the next round. A round reads only the segments that it deletes, and
- * the next one. Rounds run on the scheduler; start and stop may come from any thread.
+ * Advances the log start of each open partition past the segments that exceed {@code retention.ms} or {@code retention.bytes}, if the
+ * topic's {@code cleanup.policy} includes {@code delete}. Only whole, committed segments are deleted, oldest first. A failed partition is
+ * retried in the next round. A round reads only the segments that it deletes and the next one. Rounds run on the scheduler; any thread may
+ * start or stop them.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -39,7 +39,7 @@ public final class Retention implements AutoCloseable {
     private final Counter deletedSegments;
     private final Counter failures;
     /** Belongs to the round that runs. */
-    private final Arrivals arrivals = new Arrivals();
+    private final ArrivalTimes arrivals = new ArrivalTimes();
 
     /** A long trim can outlast a round. The next round skips its partition. */
     private final Set<TopicIdPartition> trimming = ConcurrentHashMap.newKeySet();
@@ -138,7 +138,7 @@ public final class Retention implements AutoCloseable {
     /** The first {@code count} segments of a partition. */
     private record Expired(long count, long endOffset) {}
 
-    /** The longer of the prefixes that the two limits give up, without the segments that are still needed. */
+    /** The longer of the prefixes that have expired under the two limits, excluding segments that are still needed. */
     private Expired findExpired(PartitionQueries partition, LogConfig config) {
         long excessBytes = config.retentionSize < 0 ? -1 : partition.sizeBytes() - config.retentionSize;
         boolean isTooOld = config.retentionMs >= 0;

@@ -3,10 +3,10 @@ package io.freshet.broker.retention;
 
 import org.apache.kafka.common.TopicPartition;
 
-/** Somebody who still needs records that retention or log compaction would delete. */
+/** Protects records that are still needed from retention and log compaction. */
 @FunctionalInterface
 public interface RetentionGuard {
 
-    /** The first offset that is still needed; asked only when something is to be given up. Does not block. */
+    /** The first offset that is still needed. Called only when records are about to be deleted. Does not block. */
     long neededFrom(TopicPartition partition);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.protocol.KafkaRequest;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
 
-/** What consumers say about the records that they had acquired: accepted, released, rejected, or needed for longer. */
+/** Handles consumers' acknowledgements of acquired records: accept, release, reject or renew. */
 final class Acknowledgements {
     /** The first version in which a consumer may ask for more time. */
     private static final int FIRST_VERSION_WITH_RENEWAL = 2;
@@ -55,26 +55,26 @@ final class Acknowledgements {
         String member = ShareApis.requireMember(body.memberId());
         partitions.manager().acknowledgeSessionUpdate(group, member, body.shareSessionEpoch());
         Map<Uuid, String> names = parts.cache().topicIdsToNames();
-        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> said = new LinkedHashMap<>();
+        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> acknowledgements = new LinkedHashMap<>();
         body.topics()
                 .forEach(topic -> topic.partitions()
-                        .forEach(partition -> said.put(
+                        .forEach(partition -> acknowledgements.put(
                                 new TopicIdPartition(
                                         topic.topicId(), partition.partitionIndex(), names.get(topic.topicId())),
                                 partition.acknowledgementBatches().stream()
                                         .map(batch -> new ShareAcknowledgementBatch(
                                                 batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
                                         .toList())));
-        Statement statement = new Statement(group, member, body.isRenewAck(), said);
-        Replies.whenDone(request, take(request, partitions, statement), results -> {
+        Statement statement = new Statement(group, member, body.isRenewAck(), acknowledgements);
+        AsyncResponses.whenDone(request, take(request, partitions, statement), results -> {
             if (body.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH) {
                 partitions.release(group, member);
             }
-            return answer(request, group, results);
+            return response(request, group, results);
         });
     }
 
-    private ShareAcknowledgeResponse answer(
+    private ShareAcknowledgeResponse response(
             KafkaRequest request, String group, Map<TopicIdPartition, PartitionData> results) {
         Map<Integer, Node> addresses = new HashMap<>();
         results.forEach((id, result) -> {
@@ -90,10 +90,10 @@ final class Acknowledgements {
     }
 
     /**
-     * What a member says with one request.
+     * A member's acknowledgements in one request.
      *
-     * @param isRenewal whether it may ask for more time in it
-     * @param batches by partition; a partition whose topic is unknown has none of a name
+     * @param isRenewal whether the request may contain renewals
+     * @param batches by partition; a partition of an unknown topic has no topic name
      */
     record Statement(
             String group,
@@ -104,17 +104,17 @@ final class Acknowledgements {
     /** Hands on what is in order; completes with a result for each partition. */
     CompletableFuture<Map<TopicIdPartition, PartitionData>> take(
             KafkaRequest request, SharePartitions partitions, Statement statement) {
-        Predicate<String> isReadable = parts.rights().topics(request, AclOperation.READ);
+        Predicate<String> isReadable = parts.permissions().topics(request, AclOperation.READ);
         boolean knowsRenewal = request.header().apiVersion() >= FIRST_VERSION_WITH_RENEWAL;
         Map<TopicIdPartition, PartitionData> decided = new LinkedHashMap<>();
         Map<TopicIdPartition, List<ShareAcknowledgementBatch>> accepted = new LinkedHashMap<>();
         statement.batches.forEach((id, batches) -> {
-            Errors refusal = refusal(id, isReadable);
-            if (refusal == Errors.NONE && !areInOrder(batches, knowsRenewal && statement.isRenewal)) {
-                refusal = Errors.INVALID_REQUEST;
+            Errors rejection = rejection(id, isReadable);
+            if (rejection == Errors.NONE && !areInOrder(batches, knowsRenewal && statement.isRenewal)) {
+                rejection = Errors.INVALID_REQUEST;
             }
-            if (refusal != Errors.NONE || batches.isEmpty()) {
-                decided.put(id, ShareAcknowledgeResponse.partitionResponse(id, refusal));
+            if (rejection != Errors.NONE || batches.isEmpty()) {
+                decided.put(id, ShareAcknowledgeResponse.partitionResponse(id, rejection));
             } else {
                 accepted.put(id, batches);
             }
@@ -131,8 +131,8 @@ final class Acknowledgements {
                 });
     }
 
-    /** Why a caller cannot use a partition, whoever leads it; NONE if it can. */
-    Errors refusal(TopicIdPartition id, Predicate<String> isReadable) {
+    /** The error that prevents a caller from using a partition, regardless of its leader; NONE if there is none. */
+    Errors rejection(TopicIdPartition id, Predicate<String> isReadable) {
         if (id.topic() == null) {
             return Errors.UNKNOWN_TOPIC_ID;
         }
@@ -146,7 +146,7 @@ final class Acknowledgements {
 
     /** One type speaks for a whole batch, several for one record each. */
     private static boolean areInOrder(List<ShareAcknowledgementBatch> batches, boolean mayRenew) {
-        byte greatest = mayRenew ? AcknowledgeType.RENEW.id : AcknowledgeType.REJECT.id;
+        byte max = mayRenew ? AcknowledgeType.RENEW.id : AcknowledgeType.REJECT.id;
         long lastOffset = -1;
         for (ShareAcknowledgementBatch batch : batches) {
             List<Byte> types = batch.acknowledgeTypes();
@@ -155,7 +155,7 @@ final class Acknowledgements {
                     || types == null
                     || types.isEmpty()
                     || (types.size() > 1 && batch.lastOffset() - batch.firstOffset() != types.size() - 1)
-                    || types.stream().anyMatch(type -> type < 0 || type > greatest)) {
+                    || types.stream().anyMatch(type -> type < 0 || type > max)) {
                 return false;
             }
             lastOffset = batch.lastOffset();

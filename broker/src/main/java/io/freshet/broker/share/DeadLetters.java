@@ -8,10 +8,10 @@ import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
 
 /** Kafka's writer of dead-letter queues, made when the first record goes into one. */
 final class DeadLetters implements ShareGroupDLQManager {
-    private final OnDemand<ShareGroupDLQManager> kafkas;
+    private final Lazy<ShareGroupDLQManager> kafkas;
 
     DeadLetters(Supplier<ShareGroupDLQManager> maker) {
-        this.kafkas = new OnDemand<>(maker, ShareGroupDLQManager::stop);
+        this.kafkas = new Lazy<>(maker, ShareGroupDLQManager::stop);
     }
 
     @Override

@@ -44,14 +44,14 @@ final class LocalStateWrites {
         return coordination
                 .coordinator()
                 .writeState(ShareStateApis.NO_CONTEXT, request)
-                .handle((answer, failure) -> Optional.ofNullable(answer)
+                .handle((response, failure) -> Optional.ofNullable(response)
                         .filter(LocalStateWrites::isTaken)
                         .map(WriteShareGroupStateResult::from));
     }
 
-    private static boolean isTaken(WriteShareGroupStateResponseData answer) {
-        return !answer.results().isEmpty()
-                && answer.results().stream()
+    private static boolean isTaken(WriteShareGroupStateResponseData response) {
+        return !response.results().isEmpty()
+                && response.results().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .allMatch(partition -> partition.errorCode() == Errors.NONE.code());
     }

@@ -9,12 +9,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
-/** The latest offsets of partitions, asked of their leaders by Kafka's client, which is made when somebody wants to know one. */
+/** Fetches the latest offsets of partitions from their leaders with Kafka's client, which is created on first use. */
 public final class PartitionEnds implements PartitionMetadataClient {
-    private final OnDemand<PartitionMetadataClient> kafkas;
+    private final Lazy<PartitionMetadataClient> kafkas;
 
     public PartitionEnds(Supplier<PartitionMetadataClient> maker) {
-        this.kafkas = new OnDemand<>(maker, client -> Utils.closeQuietly(client, "partition end offset client"));
+        this.kafkas = new Lazy<>(maker, client -> Utils.closeQuietly(client, "partition end offset client"));
     }
 
     @Override

@@ -2,7 +2,7 @@
 package io.freshet.broker.share;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,11 +20,11 @@ public final class ShareApis implements AutoCloseable {
     private static final int LONGEST_MEMBER_ID = 36;
 
     private final ShareParts parts;
-    private final OnDemand<SharePartitions> partitions;
+    private final Lazy<SharePartitions> partitions;
 
     private ShareApis(ShareParts parts) {
         this.parts = parts;
-        this.partitions = new OnDemand<>(() -> new SharePartitions(parts), SharePartitions::close);
+        this.partitions = new Lazy<>(() -> new SharePartitions(parts), SharePartitions::close);
     }
 
     /** Registers the APIs; the caller closes what this returns before the partitions. */
@@ -57,7 +57,7 @@ public final class ShareApis implements AutoCloseable {
         try {
             handler.accept(request, partitions.get());
         } catch (RuntimeException e) {
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
         }
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
+import io.freshet.broker.coordinator.CoordinatorElections;
 import io.freshet.broker.coordinator.CoordinatorParts;
-import io.freshet.broker.coordinator.Elections;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
 import io.freshet.common.runtime.Threads;
@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Kafka's share coordinator over this broker's partitions of {@code __share_group_state}. It is made when the first of them opens
- * here, or somebody asks. Safe for use by many threads.
+ * Runs Kafka's share coordinator on this broker's partitions of {@code __share_group_state}. The coordinator is created when the first of
+ * them opens here, or on first use. Thread-safe.
  */
 public final class ShareCoordination implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShareCoordination.class);
@@ -49,9 +49,9 @@ public final class ShareCoordination implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CoordinatorParts parts;
-    private final Elections elections;
+    private final CoordinatorElections elections;
     private final ShareCoordinatorConfig config;
-    private final OnDemand<Running> running = new OnDemand<>(this::begin, Running::close);
+    private final Lazy<Running> running = new Lazy<>(this::begin, Running::close);
 
     private record Running(ShareCoordinatorService service, ExecutorService metadata, ExecutorService loading) {
         void close() {
@@ -63,8 +63,8 @@ public final class ShareCoordination implements AutoCloseable {
 
     private ShareCoordination(CoordinatorParts parts) {
         this.parts = parts;
-        this.elections =
-                new Elections(Topic.SHARE_GROUP_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
+        this.elections = new CoordinatorElections(
+                Topic.SHARE_GROUP_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.config = new ShareCoordinatorConfig(parts.config());
     }
 
@@ -82,7 +82,7 @@ public final class ShareCoordination implements AutoCloseable {
         service.startup(this::partitionCount);
         parts.metadata().addListener((delta, image) -> {
             try {
-                metadata.execute(() -> tell(service, delta, image));
+                metadata.execute(() -> publishMetadata(service, delta, image));
             } catch (RejectedExecutionException e) {
                 LOG.debug(
                         "Ignoring the metadata image at offset {} because the share coordinator has shut down",
@@ -92,11 +92,11 @@ public final class ShareCoordination implements AutoCloseable {
         return new Running(service, metadata, loading);
     }
 
-    /** As Kafka's builder puts it together, but for the log of what is refused. */
+    /** Builds the service like Kafka's builder, except for the logging of rejections. */
     private ShareCoordinatorService service(Executor loading, ExecutorService background) {
-        RefusalLog refusals = new RefusalLog(parts.time()::nanoseconds);
+        RejectionLog rejections = new RejectionLog(parts.time()::nanoseconds);
         String name = "ShareCoordinator id=" + parts.nodeId();
-        LogContext log = refusals.context("[" + name + "] ");
+        LogContext log = rejections.context("[" + name + "] ");
         Timer timer = new SystemTimerReaper("share-coordinator-reaper", new SystemTimer("share-coordinator"));
         ShareCoordinatorRecordSerde records = new ShareCoordinatorRecordSerde();
         ShareCoordinatorMetrics metrics = new ShareCoordinatorMetrics(parts.metrics());
@@ -125,7 +125,7 @@ public final class ShareCoordination implements AutoCloseable {
                     @Override
                     public CoordinatorShardBuilder<ShareCoordinatorShard, CoordinatorRecord> withLogContext(
                             LogContext context) {
-                        return super.withLogContext(refusals.context(context.logPrefix()));
+                        return super.withLogContext(rejections.context(context.logPrefix()));
                     }
                 })
                 .withWriteTimeout(Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()))
@@ -141,7 +141,7 @@ public final class ShareCoordination implements AutoCloseable {
     }
 
     /** Forgetting a deleted topic waits for the log. */
-    private static void tell(ShareCoordinatorService service, MetadataDelta delta, MetadataImage image) {
+    private static void publishMetadata(ShareCoordinatorService service, MetadataDelta delta, MetadataImage image) {
         try {
             service.onMetadataUpdate(delta, image);
         } catch (RuntimeException e) {
@@ -155,7 +155,7 @@ public final class ShareCoordination implements AutoCloseable {
 
     /** What was loaded under an older epoch than the next one is dropped, what a newer election has loaded stays. */
     private void resign(int partition, int leaderEpoch) {
-        running.ifMade(made -> made.service.onResignation(partition, OptionalInt.of(leaderEpoch + 1)));
+        running.ifCreated(created -> created.service.onResignation(partition, OptionalInt.of(leaderEpoch + 1)));
     }
 
     /** Kafka's coordinator, for requests of brokers; fails with COORDINATOR_NOT_AVAILABLE when this is closed. */

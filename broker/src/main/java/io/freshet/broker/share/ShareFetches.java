@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.broker.share.Acknowledgements.Statement;
 import io.freshet.protocol.KafkaRequest;
@@ -37,10 +37,10 @@ import org.apache.kafka.server.share.context.ShareFetchContext;
 import org.apache.kafka.server.storage.log.FetchIsolation;
 import org.apache.kafka.server.storage.log.FetchParams;
 
-/** Gives records to share consumers, and takes what they say about earlier ones in the same request. */
+/** Returns records to share consumers, and processes the acknowledgements in the same request. */
 final class ShareFetches {
 
-    /** A fetch that finds nothing is answered after this time at the latest: its client may ask for weeks, or be gone. */
+    /** The maximum wait of an empty fetch. Its client may request a wait of weeks, or may have disconnected. */
     private static final int MAX_WAIT_MS = 10_000;
 
     private final ShareParts parts;
@@ -66,8 +66,8 @@ final class ShareFetches {
                     "maxBytes, minBytes, maxRecords and maxWaitMs must be 0 when isRenewAck is true");
         }
         Map<Uuid, String> names = parts.cache().topicIdsToNames();
-        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> said = saidWith(data, names);
-        partitions.checkSession(group, member, data.shareSessionEpoch(), !said.isEmpty());
+        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> batchesByPartition = acknowledgementsOf(data, names);
+        partitions.checkSession(group, member, data.shareSessionEpoch(), !batchesByPartition.isEmpty());
         ShareFetchContext session;
         try {
             session = partitions
@@ -78,27 +78,28 @@ final class ShareFetches {
                             body.forgottenTopics(names),
                             member,
                             data.shareSessionEpoch(),
-                            !said.isEmpty(),
+                            !batchesByPartition.isEmpty(),
                             request.connectionId());
         } catch (ShareSessionLimitReachedException e) {
             // Else the consumer would ask again without a pause.
             partitions
                     .manager()
                     .createIdleShareFetchTimerTask(waitMs(data))
-                    .whenComplete((done, failure) -> Replies.fail(request, e));
+                    .whenComplete((done, failure) -> AsyncResponses.fail(request, e));
             return;
         }
         if (data.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH) {
             request.whenDisconnected(
                     () -> parts.executor().execute(() -> partitions.disconnected(request.connectionId())));
         }
-        var taken = acknowledgements.take(request, partitions, new Statement(group, member, isRenewal, said));
+        var taken =
+                acknowledgements.take(request, partitions, new Statement(group, member, isRenewal, batchesByPartition));
         // Reading takes time, and the consumer has just asked for more of it.
         var fetched = isRenewal
                 ? CompletableFuture.completedFuture(Map.<TopicIdPartition, PartitionData>of())
                 : fetch(request, partitions, session.getErroneousAndValidTopicIdPartitions());
-        Replies.whenDone(request, fetched.thenCombine(taken, Results::new), results -> {
-            ShareFetchResponse response = answer(request, session, results);
+        AsyncResponses.whenDone(request, fetched.thenCombine(taken, Results::new), results -> {
+            ShareFetchResponse response = response(request, session, results);
             if (data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH) {
                 partitions.release(group, member);
             }
@@ -114,13 +115,13 @@ final class ShareFetches {
         return Math.max(0, Math.min(data.maxWaitMs(), MAX_WAIT_MS));
     }
 
-    private static Map<TopicIdPartition, List<ShareAcknowledgementBatch>> saidWith(
+    private static Map<TopicIdPartition, List<ShareAcknowledgementBatch>> acknowledgementsOf(
             ShareFetchRequestData data, Map<Uuid, String> names) {
-        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> said = new LinkedHashMap<>();
+        Map<TopicIdPartition, List<ShareAcknowledgementBatch>> acknowledgements = new LinkedHashMap<>();
         data.topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     if (!partition.acknowledgementBatches().isEmpty()) {
-                        said.put(
+                        acknowledgements.put(
                                 new TopicIdPartition(
                                         topic.topicId(), partition.partitionIndex(), names.get(topic.topicId())),
                                 partition.acknowledgementBatches().stream()
@@ -129,25 +130,25 @@ final class ShareFetches {
                                         .toList());
                     }
                 }));
-        return said;
+        return acknowledgements;
     }
 
     private CompletableFuture<Map<TopicIdPartition, PartitionData>> fetch(
             KafkaRequest request, SharePartitions partitions, ErroneousAndValidPartitionData wanted) {
         ShareFetchRequestData data = ((ShareFetchRequest) request.body()).data();
-        Map<TopicIdPartition, PartitionData> refused = new LinkedHashMap<>(wanted.erroneous());
+        Map<TopicIdPartition, PartitionData> rejected = new LinkedHashMap<>(wanted.erroneous());
         List<TopicIdPartition> readable = new ArrayList<>();
-        Predicate<String> isReadable = parts.rights().topics(request, AclOperation.READ);
+        Predicate<String> isReadable = parts.permissions().topics(request, AclOperation.READ);
         for (TopicIdPartition id : wanted.validTopicIdPartitions()) {
-            Errors refusal = acknowledgements.refusal(id, isReadable);
-            if (refusal == Errors.NONE) {
+            Errors rejection = acknowledgements.rejection(id, isReadable);
+            if (rejection == Errors.NONE) {
                 readable.add(id);
             } else {
-                refused.put(id, ShareFetchResponse.partitionResponse(id, refusal));
+                rejected.put(id, ShareFetchResponse.partitionResponse(id, rejection));
             }
         }
         if (readable.isEmpty()) {
-            return CompletableFuture.completedFuture(refused);
+            return CompletableFuture.completedFuture(rejected);
         }
         FetchParams params = new ShareFetchParams(
                 waitMs(data),
@@ -167,8 +168,8 @@ final class ShareFetches {
                         data.batchSize(),
                         readable)
                 .thenApply(fetched -> {
-                    refused.putAll(fetched);
-                    return refused;
+                    rejected.putAll(fetched);
+                    return rejected;
                 });
     }
 
@@ -181,7 +182,7 @@ final class ShareFetches {
                         .orElse(GroupConfig.defaultShareIsolationLevel()));
     }
 
-    private ShareFetchResponse answer(KafkaRequest request, ShareFetchContext session, Results results) {
+    private ShareFetchResponse response(KafkaRequest request, ShareFetchContext session, Results results) {
         ShareFetchRequestData data = ((ShareFetchRequest) request.body()).data();
         Map<Integer, Node> addresses = new HashMap<>();
         results.fetched.forEach((id, result) -> {
@@ -212,7 +213,7 @@ final class ShareFetches {
         return response;
     }
 
-    /** The partition's place in the answer, made if no records of it are in there. */
+    /** The partition's entry in the response, which is created if the response has no records for it. */
     private static PartitionData partitionOf(ShareFetchResponse response, TopicIdPartition id) {
         ShareFetchableTopicResponse topic = response.data().responses().find(id.topicId());
         if (topic == null) {

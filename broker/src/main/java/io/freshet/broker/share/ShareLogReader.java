@@ -3,8 +3,8 @@ package io.freshet.broker.share;
 
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.partition.AbortedLookup;
+import io.freshet.broker.partition.HeaderCountGuard;
 import io.freshet.broker.partition.LedPartitions;
-import io.freshet.broker.partition.ManyHeaders;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
@@ -38,17 +38,17 @@ final class ShareLogReader implements LogReader {
     private static final int NO_FOLLOWER = -1;
 
     private final LedPartitions<PartitionQueries> partitions;
-    private final LogFacts facts;
+    private final ShareLogMetadata facts;
     private final Time time;
     private final UnaryOperator<MemoryRecords> prepare;
 
-    ShareLogReader(LedPartitions<PartitionQueries> partitions, LogFacts facts, Time time) {
+    ShareLogReader(LedPartitions<PartitionQueries> partitions, ShareLogMetadata facts, Time time) {
         this(partitions, facts, time, UnaryOperator.identity());
     }
 
     private ShareLogReader(
             LedPartitions<PartitionQueries> partitions,
-            LogFacts facts,
+            ShareLogMetadata facts,
             Time time,
             UnaryOperator<MemoryRecords> prepare) {
         this.partitions = partitions;
@@ -59,7 +59,7 @@ final class ShareLogReader implements LogReader {
 
     /** Kafka's dead-letter writer parses whole records, but copies only their keys and values. */
     ShareLogReader forDeadLetters() {
-        return new ShareLogReader(partitions, facts, time, ManyHeaders::withoutExcess);
+        return new ShareLogReader(partitions, facts, time, HeaderCountGuard::withoutExcess);
     }
 
     /**
@@ -118,7 +118,7 @@ final class ShareLogReader implements LogReader {
             if (offset < log.logStartOffset() || log.isBeyondEnd(offset)) {
                 return CompletableFuture.completedFuture(new LogReadResult(Errors.OFFSET_OUT_OF_RANGE));
             }
-            long end = LogFacts.endOffset(log, isolation);
+            long end = ShareLogMetadata.endOffset(log, isolation);
             Limits limits = budget.take(end - offset, maxBytes);
             return read(log, offset, limits, end, isolation);
         } catch (RuntimeException e) {

@@ -41,13 +41,13 @@ final class SharePartitions implements AutoCloseable {
                 parts.executor());
         this.metrics = new ShareGroupMetrics(parts.time());
         this.sessions = new ShareSessionCache(config.shareGroupMaxShareSessions());
-        LogFacts facts = new LogFacts(
+        ShareLogMetadata facts = new ShareLogMetadata(
                 parts.partitions(),
                 parts.executor(),
                 parts.await(),
                 id -> waiting.completeDelayedShareFetchRequest(new DelayedShareFetchPartitionKey(id)));
         ShareLogReader reader = new ShareLogReader(parts.partitions(), facts, parts.time());
-        this.deadLetters = new DeadLetters(() -> parts.deadLetters().make(metrics, reader.forDeadLetters()));
+        this.deadLetters = new DeadLetters(() -> parts.deadLetters().create(metrics, reader.forDeadLetters()));
         this.manager = new SharePartitionManager(
                 waiting,
                 reader,
@@ -72,11 +72,11 @@ final class SharePartitions implements AutoCloseable {
     }
 
     /**
-     * Refuses what Kafka's sessions would refuse too, but log as an error of the server.
+     * Rejects requests that Kafka's sessions would also reject, but would log as server errors.
      *
      * @param acknowledges whether the request acknowledges records
-     * @throws InvalidRequestException if it does so and begins a session, which has none
-     * @throws ShareSessionNotFoundException if it goes on with, or ends, a session that is not there
+     * @throws InvalidRequestException if it acknowledges records while opening a session, which has none yet
+     * @throws ShareSessionNotFoundException if it continues or closes a session that does not exist
      */
     void checkSession(String group, String member, int sessionEpoch, boolean acknowledges) {
         if (sessionEpoch != ShareRequestMetadata.INITIAL_EPOCH) {
@@ -93,7 +93,7 @@ final class SharePartitions implements AutoCloseable {
         return sessions.get(new ShareSessionKey(group, member)) != null;
     }
 
-    /** The member has said that it is done; an end of its connection may have come first. */
+    /** Called when the member reports that it has finished. Its connection may have closed already. */
     void release(String group, String member) {
         if (hasSession(group, member)) {
             manager.releaseSession(group, member);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import java.util.concurrent.CompletableFuture;
@@ -38,12 +38,12 @@ public record ShareParts(
         DeadLetterWriter deadLetters,
         Executor executor,
         ToLongFunction<CompletableFuture<Long>> await,
-        Rights rights,
+        Permissions permissions,
         Time time) {
-    /** Makes Kafka's writer of dead-letter queues, which is closed by whoever asked. */
+    /** Creates Kafka's dead-letter queue writer, which the caller must close. */
     @FunctionalInterface
     public interface DeadLetterWriter {
-        ShareGroupDLQManager make(ShareGroupMetrics metrics, LogReader reader);
+        ShareGroupDLQManager create(ShareGroupMetrics metrics, LogReader reader);
     }
 
     /** The level of share groups that the whole cluster has. */

@@ -2,7 +2,7 @@
 package io.freshet.broker.share;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DeleteShareGroupStateRequest;
 import org.apache.kafka.common.requests.DeleteShareGroupStateResponse;
@@ -27,7 +27,7 @@ final class ShareStateApis {
     static void register(ApiRouter router, ShareCoordination shares) {
         router.register(
                 ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
-                request -> Replies.whenDone(
+                request -> AsyncResponses.whenDone(
                         request,
                         shares.coordinator()
                                 .initializeState(
@@ -35,28 +35,28 @@ final class ShareStateApis {
                         InitializeShareGroupStateResponse::new));
         router.register(
                 ApiKeys.READ_SHARE_GROUP_STATE,
-                request -> Replies.whenDone(
+                request -> AsyncResponses.whenDone(
                         request,
                         shares.coordinator()
                                 .readState(NO_CONTEXT, ((ReadShareGroupStateRequest) request.body()).data()),
                         ReadShareGroupStateResponse::new));
         router.register(
                 ApiKeys.WRITE_SHARE_GROUP_STATE,
-                request -> Replies.whenDone(
+                request -> AsyncResponses.whenDone(
                         request,
                         shares.coordinator()
                                 .writeState(NO_CONTEXT, ((WriteShareGroupStateRequest) request.body()).data()),
                         WriteShareGroupStateResponse::new));
         router.register(
                 ApiKeys.DELETE_SHARE_GROUP_STATE,
-                request -> Replies.whenDone(
+                request -> AsyncResponses.whenDone(
                         request,
                         shares.coordinator()
                                 .deleteState(NO_CONTEXT, ((DeleteShareGroupStateRequest) request.body()).data()),
                         DeleteShareGroupStateResponse::new));
         router.register(
                 ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-                request -> Replies.whenDone(
+                request -> AsyncResponses.whenDone(
                         request,
                         shares.coordinator()
                                 .readStateSummary(

@@ -24,24 +24,24 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 
 /**
- * The way to the share coordinators: Kafka's persister, made when there is something to keep. Answers are handed on by threads that may
- * wait, not by the one that talks to the network: a share partition looks into its log when it hears of its state.
+ * Accesses the share coordinators through Kafka's persister, which is created on first use. Responses are delivered on threads that may
+ * block, not on the network thread, because a share partition reads its log when it receives its state.
  */
 public final class StatePersister implements Persister, AutoCloseable {
-    private final OnDemand<Persister> kafkas;
+    private final Lazy<Persister> kafkas;
     private final LocalStateWrites local;
-    private final Executor answers;
+    private final Executor responseExecutor;
     private volatile ShareStarts starts = ShareStarts.STORED;
 
-    public StatePersister(Supplier<Persister> maker, ShareCoordination coordination, Executor answers) {
+    public StatePersister(Supplier<Persister> maker, ShareCoordination coordination, Executor responseExecutor) {
         this.local = new LocalStateWrites(coordination);
-        this.kafkas = new OnDemand<>(maker, Persister::stop);
-        this.answers = answers;
+        this.kafkas = new Lazy<>(maker, Persister::stop);
+        this.responseExecutor = responseExecutor;
     }
 
-    private <T> CompletableFuture<T> ask(Function<Persister, CompletableFuture<T>> question) {
+    private <T> CompletableFuture<T> send(Function<Persister, CompletableFuture<T>> request) {
         try {
-            return question.apply(kafkas.get()).thenApplyAsync(Function.identity(), answers);
+            return request.apply(kafkas.get()).thenApplyAsync(Function.identity(), responseExecutor);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -50,12 +50,12 @@ public final class StatePersister implements Persister, AutoCloseable {
     @Override
     public CompletableFuture<InitializeShareGroupStateResult> initializeState(
             InitializeShareGroupStateParameters request) {
-        return ask(persister -> persister.initializeState(request));
+        return send(persister -> persister.initializeState(request));
     }
 
     @Override
     public CompletableFuture<ReadShareGroupStateResult> readState(ReadShareGroupStateParameters request) {
-        return ask(persister -> persister
+        return send(persister -> persister
                 .readState(request)
                 .thenCompose(
                         stored -> withStart(request.groupTopicPartitionData().groupId(), stored)));
@@ -87,20 +87,20 @@ public final class StatePersister implements Persister, AutoCloseable {
     @Override
     public CompletableFuture<WriteShareGroupStateResult> writeState(WriteShareGroupStateParameters request) {
         // Kafka's persister knows which errors pass, and finds a coordinator that has moved.
-        return ask(persister -> local.write(request.groupTopicPartitionData())
+        return send(persister -> local.write(request.groupTopicPartitionData())
                 .thenCompose(written -> written.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> persister.writeState(request))));
     }
 
     @Override
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(DeleteShareGroupStateParameters request) {
-        return ask(persister -> persister.deleteState(request));
+        return send(persister -> persister.deleteState(request));
     }
 
     @Override
     public CompletableFuture<ReadShareGroupStateSummaryResult> readSummary(
             ReadShareGroupStateSummaryParameters request) {
-        return ask(persister -> persister.readSummary(request));
+        return send(persister -> persister.readSummary(request));
     }
 
     @Override

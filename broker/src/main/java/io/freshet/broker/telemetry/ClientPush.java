@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The newest that one client has measured. All text is the client's own.
+ * The latest metrics pushed by one client. All strings are supplied by the client.
  *
- * @param instanceId which Kafka gives to each client object
- * @param rack where it runs, if it says so ({@code client.rack})
+ * @param instanceId the id that Kafka assigns to each client instance
+ * @param rack the client's {@code client.rack}, if reported
  * @param groupId, memberId of a consumer in a group; empty for others
  * @param transactionalId of a producer with transactions; else empty
- * @param atMs when it came, on the wall clock
- * @param values by metric name, without Kafka's common beginning; counts are those since the push before
+ * @param atMs the wall-clock time of arrival
+ * @param values by metric name, without Kafka's common prefix; counts are deltas since the previous push
  */
 public record ClientPush(
         String instanceId,

@@ -47,7 +47,7 @@ public final class ClientPushes implements ClientTelemetryExporter {
             pushed = PushedMetrics.parse(payload.data());
         } catch (FreshetException e) {
             LOG.info("Client {}: {}", context.authorizableRequestContext().clientId(), e.getMessage());
-            throw e; // Kafka's class answers the client with INVALID_RECORD
+            throw e; // Kafka's class responds with INVALID_RECORD
         }
         String id = payload.clientInstanceId().toString();
         Map<String, Double> values = new HashMap<>(pushed.levels());
@@ -110,18 +110,18 @@ public final class ClientPushes implements ClientTelemetryExporter {
         return new TreeMap<>(counts);
     }
 
-    /** The greatest level that a client has now, by metric name. */
-    public synchronized Map<String, Double> greatestLevels() {
+    /** The maximum current level across clients, by metric name. */
+    public synchronized Map<String, Double> maxLevels() {
         forgetSilent();
-        Map<String, Double> greatest = new TreeMap<>();
+        Map<String, Double> max = new TreeMap<>();
         for (Kept client : clients.values()) {
             client.levels.forEach((name, level) -> {
-                if (greatest.containsKey(name) || greatest.size() < PushedMetrics.MAX_NAMES) {
-                    greatest.merge(name, level, Math::max);
+                if (max.containsKey(name) || max.size() < PushedMetrics.MAX_NAMES) {
+                    max.merge(name, level, Math::max);
                 }
             });
         }
-        return greatest;
+        return max;
     }
 
     private void forgetSilent() {

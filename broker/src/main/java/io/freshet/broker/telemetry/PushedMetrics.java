@@ -17,12 +17,12 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
 /**
- * One push as the client encoded it, read with the classes that Kafka's own clients write it with. They are internal to Kafka's library:
- * {@code ClientPushesTest} fails when a new version moves them.
+ * One push, decoded with the classes that Kafka's clients encode it with. They are internal to Kafka's library; {@code ClientPushesTest}
+ * fails if a new version moves them.
  *
  * @param labels of the client, such as {@code client_rack}
- * @param counts what happened since the push before, by metric name
- * @param levels what is measured now, by metric name; of many (one for each broker, say) the greatest
+ * @param counts deltas since the previous push, by metric name
+ * @param levels current values by metric name; the maximum if there are several, such as one per broker
  */
 record PushedMetrics(Map<String, String> labels, Map<String, Double> counts, Map<String, Double> levels) {
     /** Labels that are kept. */

@@ -2,7 +2,7 @@
 package io.freshet.broker.telemetry;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.MetadataNode;
@@ -59,14 +59,14 @@ public final class TelemetryApis implements MetadataNode.ImageListener, AutoClos
     }
 
     private void subscribe(KafkaRequest request) {
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 CompletableFuture.completedFuture((GetTelemetrySubscriptionsRequest) request.body()),
                 body -> manager(request).processGetTelemetrySubscriptionRequest(body, request.context()));
     }
 
     private void push(KafkaRequest request) {
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 CompletableFuture.completedFuture((PushTelemetryRequest) request.body()),
                 body -> manager(request).processPushTelemetryRequest(body, request.context()));
@@ -87,11 +87,11 @@ public final class TelemetryApis implements MetadataNode.ImageListener, AutoClos
             ClientTelemetryExporterPlugin exporters = new ClientTelemetryExporterPlugin();
             exporters.add(pushes);
             Metrics metrics = new Metrics();
-            Subscriptions made =
+            Subscriptions created =
                     new Subscriptions(new ClientMetricsManager(exporters, maxBytes, time, metrics), metrics);
-            newest.configs().resourceData().keySet().forEach(resource -> made.update(resource, newest));
-            subscriptions = made;
-            known = made;
+            newest.configs().resourceData().keySet().forEach(resource -> created.update(resource, newest));
+            subscriptions = created;
+            known = created;
         }
         return known.manager;
     }

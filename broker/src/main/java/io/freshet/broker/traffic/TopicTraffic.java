@@ -7,11 +7,11 @@ import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Totals of one topic on this broker since the process started; they stay when its partitions move away. Safe for use by many
- * threads: a count costs a few additions and allocates nothing.
+ * One topic's totals on this broker since process start, which are kept when its partitions move away. Thread-safe; recording costs a few
+ * additions and no allocation.
  *
- * <p>As in Kafka, a request counts once for each partition that it names and this broker leads. An answer that only tells the
- * client to look for the leader elsewhere, or to begin at another offset, is no failure.
+ * <p>As in Kafka, a request counts once for each of its partitions that this broker leads. A response that only directs the client to
+ * another leader or offset does not count as a failure.
  */
 public final class TopicTraffic {
     private final Uuid topicId;
@@ -90,7 +90,7 @@ public final class TopicTraffic {
         produceRequests.increment();
     }
 
-    /** A produce request was answered with {@code error}, perhaps after its records were appended. */
+    /** Records that a produce request failed with {@code error}, possibly after its records were appended. */
     public void produceFailed(Errors error) {
         if (isFailure(error)) {
             failedProduceRequests.increment();
@@ -98,7 +98,7 @@ public final class TopicTraffic {
     }
 
     /**
-     * A fetch was answered with {@code bytes}, perhaps none, and {@code error}, perhaps {@link Errors#NONE}.
+     * Records a fetch response with {@code bytes}, which may be 0, and {@code error}, which may be {@link Errors#NONE}.
      *
      * @param oldBytes those that were not in memory
      */

@@ -31,7 +31,7 @@ public final class TrafficByTopic implements MetadataNode.ImageListener {
         this.brokerRack = brokerRack;
     }
 
-    /** Whether traffic between zones can be told from other. */
+    /** Whether cross-zone traffic can be distinguished from other traffic. */
     public boolean hasRack() {
         return !brokerRack.isEmpty();
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.transaction;
 
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * Adds partitions to transactions, or says whether they belong to them. Clients send one transaction, brokers (from version 4 on)
- * several at a time. Brokers also use this API for {@link StatusQueries}.
+ * Adds partitions to transactions, or verifies that they belong to them. Clients send one transaction per request; brokers (version 4 and
+ * later) send several. Brokers also use this API for {@link StatusQueries}.
  */
 final class AddPartitionsHandler implements RequestHandler {
     private static final short FIRST_VERSION_OF_BROKERS = 4;
@@ -40,12 +40,12 @@ final class AddPartitionsHandler implements RequestHandler {
 
     private final TransactionCoordination transactions;
     private final MetadataCache cache;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    AddPartitionsHandler(TransactionCoordination transactions, MetadataCache cache, Rights rights) {
+    AddPartitionsHandler(TransactionCoordination transactions, MetadataCache cache, Permissions permissions) {
         this.transactions = transactions;
         this.cache = cache;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -55,7 +55,7 @@ final class AddPartitionsHandler implements RequestHandler {
         Optional<CompletableFuture<AbstractResponse>> report =
                 version < FIRST_VERSION_OF_BROKERS ? Optional.empty() : StatusQueries.respond(transactions, sent);
         if (report.isPresent()) {
-            Replies.whenDone(request, report.get(), response -> response);
+            AsyncResponses.whenDone(request, report.get(), response -> response);
             return;
         }
         AddPartitionsToTxnRequest body = version < FIRST_VERSION_OF_BROKERS ? sent.normalizeRequest() : sent;
@@ -68,17 +68,17 @@ final class AddPartitionsHandler implements RequestHandler {
                 throw new InvalidRequestException("A transaction requires a transactional.id");
             }
             Set<TopicPartition> added = new HashSet<>(partitions.get(id));
-            Map<TopicPartition, Errors> refused = refused(added, isWritable);
-            results.add((refused.isEmpty()
+            Map<TopicPartition, Errors> rejected = rejected(added, isWritable);
+            results.add((rejected.isEmpty()
                             ? add(transaction, added, version, body)
-                            : CompletableFuture.completedFuture(refused))
+                            : CompletableFuture.completedFuture(rejected))
                     .thenApply(errors -> AddPartitionsToTxnResponse.resultForTransaction(id, errors)));
         }
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0])),
                 done -> new AddPartitionsToTxnResponse(
-                        answer(results.stream().map(CompletableFuture::join).toList(), version)));
+                        response(results.stream().map(CompletableFuture::join).toList(), version)));
     }
 
     /** Brokers have asked about the topics of their clients already. Clients add none of the internal ones by themselves. */
@@ -86,19 +86,19 @@ final class AddPartitionsHandler implements RequestHandler {
         if (request.header().apiVersion() >= FIRST_VERSION_OF_BROKERS) {
             return topic -> true;
         }
-        Predicate<String> isAllowed = rights.topics(request, AclOperation.WRITE);
+        Predicate<String> isAllowed = permissions.topics(request, AclOperation.WRITE);
         return topic -> !Topic.isInternal(topic) && isAllowed.test(topic);
     }
 
-    private static AddPartitionsToTxnResponseData answer(List<AddPartitionsToTxnResult> results, short version) {
-        AddPartitionsToTxnResponseData answer = new AddPartitionsToTxnResponseData();
+    private static AddPartitionsToTxnResponseData response(List<AddPartitionsToTxnResult> results, short version) {
+        AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
         if (version < FIRST_VERSION_OF_BROKERS) {
-            results.forEach(result -> answer.setResultsByTopicV3AndBelow(result.topicResults()));
-            return answer;
+            results.forEach(result -> response.setResultsByTopicV3AndBelow(result.topicResults()));
+            return response;
         }
         AddPartitionsToTxnResultCollection all = new AddPartitionsToTxnResultCollection();
         all.addAll(results);
-        return answer.setResultsByTransaction(all);
+        return response.setResultsByTransaction(all);
     }
 
     private CompletableFuture<Map<TopicPartition, Errors>> add(
@@ -129,17 +129,17 @@ final class AddPartitionsHandler implements RequestHandler {
         return errors;
     }
 
-    /** One partition that does not exist, or is not for the client, keeps all from being added; empty if none is refused. */
-    private Map<TopicPartition, Errors> refused(Set<TopicPartition> partitions, Predicate<String> isWritable) {
+    /** One unknown or unauthorized partition prevents all from being added. Returns an empty map if none is rejected. */
+    private Map<TopicPartition, Errors> rejected(Set<TopicPartition> partitions, Predicate<String> isWritable) {
         Map<TopicPartition, Errors> errors = new HashMap<>();
-        boolean isAnyRefused = false;
+        boolean isAnyRejected = false;
         for (TopicPartition partition : partitions) {
             Errors error = !isWritable.test(partition.topic())
                     ? Errors.TOPIC_AUTHORIZATION_FAILED
                     : cache.contains(partition) ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-            isAnyRefused |= error != Errors.NONE;
+            isAnyRejected |= error != Errors.NONE;
             errors.put(partition, error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error);
         }
-        return isAnyRefused ? errors : Map.of();
+        return isAnyRejected ? errors : Map.of();
     }
 }

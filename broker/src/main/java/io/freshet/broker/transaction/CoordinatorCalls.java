@@ -38,13 +38,14 @@ public record CoordinatorCalls(
     @Override
     public CompletableFuture<Map<TopicPartition, Errors>> verify(
             Producer producer, Collection<TopicPartition> partitions, TransactionSupportedOperation support) {
-        Set<TopicPartition> asked = Set.copyOf(partitions);
+        Set<TopicPartition> requested = Set.copyOf(partitions);
         int coordinator = coordinatorOf(producer.transactionalId());
-        CompletableFuture<Map<TopicPartition, Errors>> answer =
-                coordinator == nodeId ? askHere(producer, asked, support) : ask(coordinator, producer, asked, support);
-        return answer.handle((errors, failure) -> {
+        CompletableFuture<Map<TopicPartition, Errors>> response = coordinator == nodeId
+                ? queryLocally(producer, requested, support)
+                : query(coordinator, producer, requested, support);
+        return response.handle((errors, failure) -> {
             Map<TopicPartition, Errors> known = new HashMap<>();
-            for (TopicPartition partition : asked) {
+            for (TopicPartition partition : requested) {
                 Errors error = failure == null
                         ? errors.getOrDefault(partition, Errors.NONE)
                         : Errors.forException(FreshetException.unwrap(failure));
@@ -61,7 +62,7 @@ public record CoordinatorCalls(
         return partition == null ? -1 : partition.leader;
     }
 
-    private CompletableFuture<Map<TopicPartition, Errors>> askHere(
+    private CompletableFuture<Map<TopicPartition, Errors>> queryLocally(
             Producer producer, Set<TopicPartition> partitions, TransactionSupportedOperation support) {
         // The caller may be served under an extended lease that does not cover the coordinator.
         if (local.isSuspended(producer.transactionalId())) {
@@ -74,7 +75,7 @@ public record CoordinatorCalls(
                 : local.verify(producer.transactionalId(), present, partitions);
     }
 
-    private CompletableFuture<Map<TopicPartition, Errors>> ask(
+    private CompletableFuture<Map<TopicPartition, Errors>> query(
             int coordinator, Producer producer, Set<TopicPartition> partitions, TransactionSupportedOperation support) {
         BrokerRegistration broker = metadata.image().cluster().broker(coordinator);
         Node node = broker == null ? null : broker.node(listener).orElse(null);
@@ -102,12 +103,12 @@ public record CoordinatorCalls(
                     if (failure != null) {
                         throw Errors.NETWORK_EXCEPTION.exception();
                     }
-                    AddPartitionsToTxnResponse answer = (AddPartitionsToTxnResponse) response;
-                    Errors whole = Errors.forCode(answer.data().errorCode());
+                    AddPartitionsToTxnResponse result = (AddPartitionsToTxnResponse) response;
+                    Errors whole = Errors.forCode(result.data().errorCode());
                     if (whole != Errors.NONE) {
                         throw whole.exception();
                     }
-                    return answer.errors().getOrDefault(producer.transactionalId(), Map.of());
+                    return result.errors().getOrDefault(producer.transactionalId(), Map.of());
                 });
     }
 

@@ -87,7 +87,7 @@ public final class MarkerDelivery {
         return delivery.done;
     }
 
-    /** One transaction's end on its way; each round is begun by the thread that ended the one before. */
+    /** The delivery of one transaction's markers. Each round is started by the thread that completed the previous one. */
     private final class Delivery {
         private final String id;
         private final TxnTransitMetadata ended;
@@ -121,10 +121,10 @@ public final class MarkerDelivery {
                 return;
             }
             Map<TopicPartition, Errors> errors = new ConcurrentHashMap<>();
-            List<CompletableFuture<?>> answers = new ArrayList<>();
-            byLeader.forEach(
-                    (leader, partitions) -> answers.add(send(leader, partitions).thenAccept(errors::putAll)));
-            CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+            List<CompletableFuture<?>> responses = new ArrayList<>();
+            byLeader.forEach((leader, partitions) ->
+                    responses.add(send(leader, partitions).thenAccept(errors::putAll)));
+            CompletableFuture.allOf(responses.toArray(new CompletableFuture<?>[0]))
                     .whenComplete((all, never) -> {
                         errors.forEach(this::take);
                         next();

@@ -2,7 +2,7 @@
 package io.freshet.broker.transaction;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.OpenTransaction;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog;
@@ -141,7 +141,7 @@ public record MarkerWriter(PartitionLogs partitions, GroupCoordinator groups, Ti
         return log.append(
                         records,
                         SharedBytes.unpooled(records.buffer()),
-                        new AppendTerms(
+                        new AppendParams(
                                 AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL, marker.transactionVersion()))
                 .durable();
     }

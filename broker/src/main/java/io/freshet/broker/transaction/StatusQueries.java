@@ -53,7 +53,7 @@ public record StatusQueries(
      * all partitions of {@code __transaction_state} were searched. While an older broker leads one of them, it counts as OPEN instead.
      * Nothing is reported for the others.
      */
-    void ask(List<OpenTransaction> transactions, Listener statuses) {
+    void query(List<OpenTransaction> transactions, Listener statuses) {
         MetadataImage image = metadata.image();
         TopicImage topic = image.topics().getTopic(Topic.TRANSACTION_STATE_TOPIC_NAME);
         Map<Integer, PartitionRegistration> partitions = topic == null ? Map.of() : topic.partitions();
@@ -62,7 +62,7 @@ public record StatusQueries(
         CompletableFuture<Reply> all =
                 CompletableFuture.completedFuture(new Reply(StatusReport.empty(transactions.size()), true));
         for (int leader : leaders) {
-            CompletableFuture<Reply> reply = ask(image, leader, transactions).thenApply(given -> {
+            CompletableFuture<Reply> reply = query(image, leader, transactions).thenApply(given -> {
                 forEach(given.report, (index, status) -> {
                     if (status != TransactionStatus.UNKNOWN) {
                         statuses.accept(index, status);
@@ -92,7 +92,7 @@ public record StatusQueries(
         }
     }
 
-    private CompletableFuture<Reply> ask(MetadataImage image, int leader, List<OpenTransaction> transactions) {
+    private CompletableFuture<Reply> query(MetadataImage image, int leader, List<OpenTransaction> transactions) {
         if (leader == nodeId) {
             return local.statusOf(transactions).thenApply(report -> new Reply(report, true));
         }

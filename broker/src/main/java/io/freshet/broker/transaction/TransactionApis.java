@@ -2,8 +2,8 @@
 package io.freshet.broker.transaction;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AsyncResponses;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.producerid.InitProducerIdHandler;
 import io.freshet.protocol.KafkaRequest;
 import java.util.Optional;
@@ -47,23 +47,23 @@ public final class TransactionApis {
             TransactionParts parts,
             MetadataCache cache,
             ToIntFunction<String> partitionOfGroup,
-            Rights rights) {
+            Permissions permissions) {
         TransactionCoordination transactions = parts.coordination();
         TransactionApis apis = new TransactionApis(transactions, partitionOfGroup);
         router.register(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(parts.producerIds(), apis::initProducerId));
-        router.register(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsHandler(transactions, cache, rights));
+        router.register(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsHandler(transactions, cache, permissions));
         router.register(ApiKeys.ADD_OFFSETS_TO_TXN, apis::addOffsets);
         router.register(ApiKeys.END_TXN, apis::end);
         router.register(ApiKeys.WRITE_TXN_MARKERS, new WriteMarkersHandler(parts.markers()));
-        new TransactionQueries(transactions, rights).register(router);
+        new TransactionQueries(transactions, permissions).register(router);
     }
 
     private CompletableFuture<InitProducerIdResponseData> initProducerId(
             KafkaRequest request, InitProducerIdRequest body, Optional<ProducerIdAndEpoch> expected) {
         InitProducerIdRequestData data = body.data();
-        Errors refusal = refusal(body);
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.completedFuture(failed(refusal));
+        Errors rejection = rejection(body);
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.completedFuture(failed(rejection));
         }
         int timeoutMs = body.enable2Pc() ? Integer.MAX_VALUE : data.transactionTimeoutMs();
         return transactions
@@ -78,7 +78,7 @@ public final class TransactionApis {
                                 TransactionErrors.of("InitProducerId", data.transactionalId(), failure))));
     }
 
-    private Errors refusal(InitProducerIdRequest body) {
+    private Errors rejection(InitProducerIdRequest body) {
         TransactionSettings settings = transactions.settings();
         int timeoutMs = body.data().transactionTimeoutMs();
         if (body.enable2Pc() && !settings.allowsTwoPhaseCommit()) {
@@ -108,7 +108,7 @@ public final class TransactionApis {
                 .handle((done, failure) -> failure == null
                         ? Errors.NONE
                         : TransactionErrors.of("AddOffsetsToTxn", body.transactionalId(), failure));
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 added,
                 error -> new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData()
@@ -139,6 +139,6 @@ public final class TransactionApis {
                                                 request.header().apiVersion(),
                                                 TransactionErrors.of("EndTxn", id, failure))
                                         .code()));
-        Replies.whenDone(request, ended, EndTxnResponse::new);
+        AsyncResponses.whenDone(request, ended, EndTxnResponse::new);
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.transaction;
 
+import io.freshet.broker.coordinator.CoordinatorElections;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.CoordinatorThreads;
-import io.freshet.broker.coordinator.Elections;
+import io.freshet.broker.coordinator.DefaultCoordinatorThreads;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
-import io.freshet.broker.coordinator.OwnCoordinatorThreads;
 import io.freshet.broker.partition.OpenTransaction;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionQueries;
@@ -45,13 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the transactions whose ids belong to partitions of {@code __transaction_state} that this broker leads.
+ * Coordinates the transactions whose ids map to the partitions of {@code __transaction_state} that this broker leads.
  *
- * <p>A transaction ends in three steps. Its outcome is written down; then the producer is answered, and the end is delivered to all
- * partitions; when they have it, that is written down too, and the id is free for the next transaction. A broker that takes the
- * partition over goes on with the second step.
+ * <p>A transaction ends in three steps. First, its outcome is written. Second, the producer gets its response and markers are sent to all
+ * partitions. Third, once all have them, the completion is written and the id is free for the next transaction. A broker that takes over
+ * the partition resumes at the second step.
  *
- * <p>Safe for use by many threads; nothing blocks. Futures fail with Kafka's exceptions.
+ * <p>Thread-safe; nothing blocks. Futures fail with Kafka's exceptions.
  */
 public final class TransactionCoordination implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordination.class);
@@ -65,7 +65,7 @@ public final class TransactionCoordination implements AutoCloseable {
             "its outcome may be among the discarded records of " + Topic.TRANSACTION_STATE_TOPIC_NAME;
 
     private final CoordinatorParts parts;
-    private final Elections elections;
+    private final CoordinatorElections elections;
     private final TransactionSettings settings;
     private final ProducerIds producerIds;
     private final CoordinatorThreads threads;
@@ -80,14 +80,14 @@ public final class TransactionCoordination implements AutoCloseable {
     private volatile boolean closed;
 
     public TransactionCoordination(CoordinatorParts parts, ProducerIds producerIds) {
-        this(parts, producerIds, new OwnCoordinatorThreads(NAME, parts.time()));
+        this(parts, producerIds, new DefaultCoordinatorThreads(NAME, parts.time()));
     }
 
     /** @param threads closed with this */
     public TransactionCoordination(CoordinatorParts parts, ProducerIds producerIds, CoordinatorThreads threads) {
         this.parts = parts;
-        this.elections =
-                new Elections(Topic.TRANSACTION_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
+        this.elections = new CoordinatorElections(
+                Topic.TRANSACTION_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.settings = new TransactionSettings(parts.config());
         this.producerIds = producerIds;
         this.threads = threads;
@@ -128,7 +128,7 @@ public final class TransactionCoordination implements AutoCloseable {
     public void start(MarkerDelivery delivery) {
         markers = delivery;
         elections.follow(partitionCount());
-        repeated.add(parts.scheduler().scheduleRepeatedly(settings.abortIntervalMs(), this::look));
+        repeated.add(parts.scheduler().scheduleRepeatedly(settings.abortIntervalMs(), this::check));
         repeated.add(parts.scheduler().scheduleRepeatedly(settings.expiryIntervalMs(), this::expire));
     }
 
@@ -353,10 +353,10 @@ public final class TransactionCoordination implements AutoCloseable {
     }
 
     /**
-     * Aborts what takes too long, and delivers ends that nobody is delivering: an outcome may become durable after the one who asked
-     * for it was told that this took too long.
+     * Aborts timed-out transactions, and sends markers for which no delivery is in progress, because an outcome may become durable after
+     * its request has timed out.
      */
-    private void look() {
+    private void check() {
         if (!parts.partitions().mayCoordinate(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             return;
         }
@@ -475,7 +475,7 @@ public final class TransactionCoordination implements AutoCloseable {
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Stops the coordinator and its threads; requests in flight are answered with an error. */
+    /** Stops the coordinator and its threads. Requests in flight get an error response. */
     @Override
     public void close() {
         closed = true;

@@ -9,26 +9,26 @@ import org.apache.kafka.coordinator.transaction.TxnTransitMetadata;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * What a producer's wish to end its transaction means in each state of its transactional id. Pure functions.
+ * Evaluates a producer's request to end its transaction in each state of its transactional id. The functions are pure.
  *
- * <p>With version 2 each end raises the producer's epoch, which tells a repeated request (the epoch before) from the end of the
- * next transaction (the present one):
+ * <p>With version 2, ending a transaction bumps the producer epoch, which distinguishes a retry (the previous epoch) from a request to end
+ * the next transaction (the current epoch):
  *
  * <pre>
- * state            abort, repeated  abort, present  commit, repeated  commit, present
+ * state            abort, retried   abort, current  commit, retried   commit, current
  * Empty            fenced           ends            fenced            invalid
  * CompleteAbort    done             ends            invalid           invalid
  * CompleteCommit   invalid          ends            done              invalid
  * </pre>
  *
- * Before version 2 the epoch stays, so an end that fits the last one is taken for its repetition.
+ * Before version 2 the epoch does not change, so a request that matches the last outcome is treated as a retry.
  */
 final class TransactionEnd {
     private TransactionEnd() {}
 
     /** What to do. */
     enum Verdict {
-        /** Write down that the transaction ends so, and tell its partitions. */
+        /** Record the outcome and send markers to the transaction's partitions. */
         END,
         /** The same for a transaction that no partition was added to. */
         END_WITHOUT_PARTITIONS,
@@ -36,19 +36,19 @@ final class TransactionEnd {
         DONE
     }
 
-    /** Throws what Kafka answers if the transaction cannot be ended so by this producer. */
-    static Verdict judge(
+    /** Throws the same error as Kafka if this producer cannot end the transaction with this outcome. */
+    static Verdict evaluate(
             TxnTransitMetadata present,
             long producerId,
             short epoch,
             TransactionResult result,
             TransactionVersion clientVersion) {
         return clientVersion.supportsEpochBump()
-                ? judgeByEpoch(present, producerId, epoch, result)
-                : judgeByState(present, producerId, epoch, result);
+                ? evaluateByEpoch(present, producerId, epoch, result)
+                : evaluateByState(present, producerId, epoch, result);
     }
 
-    private static Verdict judgeByState(
+    private static Verdict evaluateByState(
             TxnTransitMetadata present, long producerId, short epoch, TransactionResult result) {
         if (present.producerId() != producerId) {
             throw Errors.INVALID_PRODUCER_ID_MAPPING.exception();
@@ -68,7 +68,7 @@ final class TransactionEnd {
         throw invalid(present, result);
     }
 
-    private static Verdict judgeByEpoch(
+    private static Verdict evaluateByEpoch(
             TxnTransitMetadata present, long producerId, short epoch, TransactionResult result) {
         if (TransactionShard.isEnding(present)) {
             // Before all else: the producer may use an id already that the transaction gets with its end only.

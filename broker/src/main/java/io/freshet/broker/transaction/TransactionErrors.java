@@ -6,7 +6,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationException
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What clients are told when an operation of the transaction coordinator fails. */
+/** The errors returned to clients when a transaction coordinator operation fails. */
 final class TransactionErrors {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionErrors.class);
 

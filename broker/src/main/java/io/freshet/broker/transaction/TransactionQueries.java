@@ -3,9 +3,9 @@ package io.freshet.broker.transaction;
 
 import com.google.re2j.PatternSyntaxException;
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.ClientPatterns;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,11 +35,11 @@ import org.apache.kafka.coordinator.transaction.TxnTransitMetadata;
 /** What operators ask of the transactions that this broker coordinates. */
 final class TransactionQueries {
     private final TransactionCoordination transactions;
-    private final Rights rights;
+    private final Permissions permissions;
 
-    TransactionQueries(TransactionCoordination transactions, Rights rights) {
+    TransactionQueries(TransactionCoordination transactions, Permissions permissions) {
         this.transactions = transactions;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     void register(ApiRouter router) {
@@ -53,7 +53,7 @@ final class TransactionQueries {
                         .data().transactionalIds().stream()
                                 .map(id -> describe(request, id))
                                 .toList();
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 CompletableFuture.allOf(found.toArray(new CompletableFuture<?>[0])),
                 done -> new DescribeTransactionsResponse(new DescribeTransactionsResponseData()
@@ -63,7 +63,7 @@ final class TransactionQueries {
 
     private CompletableFuture<DescribeTransactionsResponseData.TransactionState> describe(
             KafkaRequest request, String id) {
-        if (!rights.allows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)) {
+        if (!permissions.allows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)) {
             return CompletableFuture.completedFuture(failed(id, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
         }
         if (id.isEmpty()) {
@@ -81,7 +81,8 @@ final class TransactionQueries {
     private DescribeTransactionsResponseData.TransactionState withoutHidden(
             KafkaRequest request, DescribeTransactionsResponseData.TransactionState state) {
         state.topics()
-                .removeIf(topic -> !rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
+                .removeIf(
+                        topic -> !permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
         return state;
     }
 
@@ -113,13 +114,13 @@ final class TransactionQueries {
 
     private void list(KafkaRequest request) {
         ListTransactionsRequestData filters = ((ListTransactionsRequest) request.body()).data();
-        ListTransactionsResponseData answer = new ListTransactionsResponseData();
+        ListTransactionsResponseData response = new ListTransactionsResponseData();
         Set<TransactionState> states = EnumSet.noneOf(TransactionState.class);
         for (String name : filters.stateFilters()) {
             Optional<TransactionState> state = TransactionState.fromName(name);
             state.ifPresent(states::add);
             if (state.isEmpty()) {
-                answer.unknownStateFilters().add(name);
+                response.unknownStateFilters().add(name);
             }
         }
         Predicate<String> hasWantedId = pattern(filters.transactionalIdPattern());
@@ -130,7 +131,7 @@ final class TransactionQueries {
             boolean isWanted = (producers.isEmpty() || producers.contains(state.producerId()))
                     && (filters.stateFilters().isEmpty() || states.contains(state.txnState()))
                     && (filters.durationFilter() < 0 || nowMs - state.txnStartTimestamp() > filters.durationFilter())
-                    && rights.shows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)
+                    && permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)
                     && hasWantedId.test(id);
             if (isWanted) {
                 found.add(new ListTransactionsResponseData.TransactionState()
@@ -139,11 +140,11 @@ final class TransactionQueries {
                         .setTransactionState(state.txnState().stateName()));
             }
         });
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 request,
                 listed.handle((done, failure) -> failure == null
-                        ? answer.setTransactionStates(found)
-                        : answer.setErrorCode(TransactionErrors.of("ListTransactions", "all", failure)
+                        ? response.setTransactionStates(found)
+                        : response.setErrorCode(TransactionErrors.of("ListTransactions", "all", failure)
                                 .code())),
                 ListTransactionsResponse::new);
     }

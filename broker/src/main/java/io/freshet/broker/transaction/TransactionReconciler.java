@@ -161,7 +161,7 @@ public final class TransactionReconciler
             }
             scheduleRound(BACKOFF.delayMs(++rounds));
         }
-        ask(candidates);
+        query(candidates);
     }
 
     /** Checks the transactions that were already open at the previous sweep. */
@@ -178,7 +178,7 @@ public final class TransactionReconciler
             }
             sweptEnds = ends;
         }
-        ask(candidates);
+        query(candidates);
     }
 
     private static boolean addAll(List<Candidate> candidates, Partition partition, List<OpenTransaction> transactions) {
@@ -186,11 +186,11 @@ public final class TransactionReconciler
         return !transactions.isEmpty();
     }
 
-    private void ask(List<Candidate> candidates) {
+    private void query(List<Candidate> candidates) {
         for (int from = 0; from < candidates.size(); from += MAX_QUERY_TRANSACTIONS) {
             List<Candidate> query =
                     candidates.subList(from, Math.min(candidates.size(), from + MAX_QUERY_TRANSACTIONS));
-            coordinators.ask(
+            coordinators.query(
                     query.stream().map(Candidate::transaction).toList(),
                     (index, status) -> apply(query.get(index), status));
         }

@@ -17,10 +17,10 @@ import org.apache.kafka.server.common.TransactionVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes as Kafka writes them. The last epoch before the present one is not among the bytes: it tells a producer's repeated
- * InitProducerId from another's, and is lost when the coordinator changes, as on Kafka.
+ * Serializes changes in Kafka's format. The previous producer epoch, which distinguishes a retried InitProducerId from another producer's,
+ * is not stored. As in Kafka, it is lost when the coordinator changes.
  *
- * @param level of the cluster's transactions, which decides the version of the records
+ * @param level the cluster's transaction version, which determines the record version
  */
 record TransactionRecords(Supplier<TransactionVersion> level)
         implements Serializer<TransactionChange>, Deserializer<TransactionChange> {

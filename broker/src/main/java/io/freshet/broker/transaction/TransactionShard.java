@@ -29,9 +29,9 @@ import org.apache.kafka.timeline.TimelineHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactional ids of one partition of {@code __transaction_state}. Each operation looks at the present state and returns the
- * change that is to be written, or throws Kafka's answer; {@link #replay} applies changes, while they are being written and when
- * they are loaded. One thread at a time, as Kafka's coordinator runtime calls it; reads see what is durable.
+ * The transactional ids of one partition of {@code __transaction_state}. Each operation reads the current state and returns the change to
+ * write, or throws a Kafka exception. {@link #replay} applies changes during both writing and loading. Kafka's coordinator runtime calls it
+ * from one thread at a time; reads see durable state.
  */
 final class TransactionShard implements CoordinatorShard<TransactionChange> {
     /** Stands for a producer id that was not asked for. */
@@ -52,7 +52,7 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
     private final Consumer<List<TransactionChange>> resumeEnding;
 
     /**
-     * @param resumeEnding told once, after loading, of the transactions that are ending or {@link #isInDoubt}
+     * @param resumeEnding called once, after loading, with the transactions that are ending or {@link #isInDoubt}
      * @param precedesLoss whether records may have been discarded after the one at an offset
      */
     TransactionShard(
@@ -69,15 +69,15 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
 
     private record Span(long producerId, long firstOffset, long lastOffset) {}
 
-    /** Whether the transaction's outcome is decided, and its partitions are being told. */
+    /** Whether the transaction's outcome is decided and its markers are being sent. */
     static boolean isEnding(TxnTransitMetadata state) {
         return state.txnState() == TransactionState.PREPARE_COMMIT
                 || state.txnState() == TransactionState.PREPARE_ABORT;
     }
 
     /**
-     * Whether the transaction has been under way for longer than its timeout. One that began in the future, by more than that, was
-     * begun by a clock that was wrong, and readers of committed records must not wait until that time has come.
+     * Whether the transaction has been in progress for longer than its timeout. A start time more than the timeout in the future comes from
+     * a wrong clock, and read-committed consumers must not have to wait until then.
      */
     static boolean isLate(TxnTransitMetadata state, long nowMs) {
         return state.txnState() == TransactionState.ONGOING
@@ -207,11 +207,11 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
     }
 
     /**
-     * Gives the id to a producer that begins, and fences the one that had it. A transaction that is under way is aborted first:
-     * then the result is in state PREPARE_ABORT, and the producer has to ask again.
+     * Assigns the id to a starting producer and fences the previous one. An ongoing transaction is aborted first; the result is then in
+     * state PREPARE_ABORT, and the producer must retry.
      *
-     * @param expected what the producer knows of itself, if it goes on after an error
-     * @param level of the cluster's transactions
+     * @param expected the producer's id and epoch, if it is recovering from an error
+     * @param level the cluster's transaction version
      * @param spareId a new producer id, or {@link #NO_SPARE_ID}: if one is needed, ProducerIdNeededException asks for it
      * @param lowestUsableId a producer that starts gets a new producer id in place of a lower one
      */
@@ -274,7 +274,7 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
         return spareId;
     }
 
-    /** Whether {@code expected} is the id's present producer, or the one that used up its epochs and missed the answer. */
+    /** Whether {@code expected} is the id's current producer, or the one that exhausted its epochs and missed the response. */
     private static boolean isProducer(TransactionMetadata machine, ProducerIdAndEpoch expected) {
         return machine.producerEpoch() == RecordBatch.NO_PRODUCER_EPOCH
                 || expected.producerId == machine.producerId()
@@ -282,7 +282,7 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
                         && TransactionMetadata.isEpochExhausted(expected.epoch));
     }
 
-    /** The abort of an ongoing transaction whose producer must not go on: it gets an epoch that no producer is told. */
+    /** Aborts an ongoing transaction and fences its producer, using an epoch that is never returned to a producer. */
     private TxnTransitMetadata fenced(TransactionMetadata machine, TransactionVersion level, long spareId) {
         if (level.supportsEpochBump()) {
             return aborted(machine, level, nextProducerId(machine, spareId));
@@ -346,7 +346,7 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
             TransactionVersion clientVersion,
             long spareId) {
         TxnTransitMetadata present = require(id);
-        TransactionEnd.Verdict verdict = TransactionEnd.judge(present, producerId, epoch, result, clientVersion);
+        TransactionEnd.Verdict verdict = TransactionEnd.evaluate(present, producerId, epoch, result, clientVersion);
         if (verdict == TransactionEnd.Verdict.DONE) {
             return stay(present);
         }

@@ -18,7 +18,7 @@ final class TransactionTerm {
         return leaderEpoch;
     }
 
-    /** Whether an unclean election or a metadata rebuild lies between two leader epochs of a partition. */
+    /** Whether an unclean election or a metadata rebuild occurred between two leader epochs of a partition. */
     static boolean isLossBetween(int earlierLeaderEpoch, int laterLeaderEpoch) {
         return LeaderEras.hasNext(earlierLeaderEpoch) && LeaderEras.next(earlierLeaderEpoch) <= laterLeaderEpoch;
     }

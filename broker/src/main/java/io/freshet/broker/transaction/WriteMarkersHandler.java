@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.transaction;
 
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ public final class WriteMarkersHandler implements RequestHandler {
 
     @Override
     public void handle(KafkaRequest request) {
-        Replies.whenDone(request, write((WriteTxnMarkersRequest) request.body()), response -> response);
+        AsyncResponses.whenDone(request, write((WriteTxnMarkersRequest) request.body()), response -> response);
     }
 
     /** Completes when all markers are durable or have failed. Throws if the request is invalid. */
@@ -50,8 +50,8 @@ public final class WriteMarkersHandler implements RequestHandler {
                                 (partition, receipt) ->
                                         receipts.put(new Written(marker.producerId(), partition), receipt))
                         .thenAccept(
-                                answer -> errors.computeIfAbsent(marker.producerId(), id -> new ConcurrentHashMap<>())
-                                        .putAll(answer)))
+                                response -> errors.computeIfAbsent(marker.producerId(), id -> new ConcurrentHashMap<>())
+                                        .putAll(response)))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(written).thenApply(done -> {
             WriteTxnMarkersResponse response = new WriteTxnMarkersResponse(errors);

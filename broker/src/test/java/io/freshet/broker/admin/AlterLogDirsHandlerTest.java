@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class AlterLogDirsHandlerTest {
     @Test
-    void thereIsOneDirectoryAndWhatLiesThereStays() {
+    void thereIsOneDirectoryAndWhatIsStoredThereStays() {
         try (ControlFixture broker = new ControlFixture()) {
             broker.cluster.createTopic("orders", 1);
 
@@ -35,10 +35,10 @@ class AlterLogDirsHandlerTest {
         topics.add(new AlterReplicaLogDirTopic().setName("orders").setPartitions(List.of(0, 7)));
         AlterReplicaLogDirCollection directories = new AlterReplicaLogDirCollection();
         directories.add(new AlterReplicaLogDir().setPath(directory).setTopics(topics));
-        AlterReplicaLogDirsResponse answer = broker.call(
+        AlterReplicaLogDirsResponse response = broker.call(
                 new AlterReplicaLogDirsRequest.Builder(new AlterReplicaLogDirsRequestData().setDirs(directories))
                         .build((short) 2));
-        return answer.data().results().get(0).partitions().stream()
+        return response.data().results().get(0).partitions().stream()
                 .collect(Collectors.toMap(
                         AlterReplicaLogDirPartitionResult::partitionIndex,
                         partition -> Errors.forCode(partition.errorCode())));

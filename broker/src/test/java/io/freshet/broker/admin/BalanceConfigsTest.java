@@ -40,7 +40,7 @@ class BalanceConfigsTest {
     }
 
     @Test
-    void refusesThemForOneBrokerAndValuesThatCannotBe() {
+    void rejectsThemForOneBrokerAndValuesThatCannotBe() {
         assertThatThrownBy(() -> validation.validate(
                         new ConfigResource(ConfigResource.Type.BROKER, "1"), Map.of("balance.enabled", "false")))
                 .isInstanceOf(InvalidRequestException.class)

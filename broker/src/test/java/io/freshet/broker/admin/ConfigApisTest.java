@@ -118,7 +118,7 @@ class ConfigApisTest {
     }
 
     @Test
-    void whatOnlyAFileCanSetIsRefusedWhileTheBrokerRuns() {
+    void whatOnlyAFileCanSetIsRejectedWhileTheBrokerRuns() {
         assertThat(set(BROKER, "auto.create.topics.enable", "false")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "listeners", "PLAINTEXT://:9999")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "cordoned.log.dirs", "*")).isEqualTo(Errors.INVALID_REQUEST);
@@ -131,7 +131,7 @@ class ConfigApisTest {
         assertThat(describe(DEFAULT_BROKER)).isEmpty();
     }
 
-    /** Kafka's reassignment tool, Cruise Control and operators on Kubernetes change these, and stop when one is refused. */
+    /** Kafka's reassignment tool, Cruise Control and Kubernetes operators change these, and stop if one is rejected. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -144,7 +144,7 @@ class ConfigApisTest {
                 "background.threads",
                 "log.cleaner.threads"
             })
-    void whatHasNothingToActOnIsTakenAndSaysSo(String name) {
+    void whatHasNothingToActOnIsTakenAndReportsIt(String name) {
         assertThat(set(BROKER, name, "3")).isEqualTo(Errors.NONE);
 
         DescribeConfigsResourceResult described = described(BROKER, name);
@@ -212,7 +212,6 @@ class ConfigApisTest {
                 .containsExactly(Map.entry("segment.ms", "9"));
     }
 
-
     @Test
     void aTopicNamesItsWalLane() {
         broker.cluster.createTopic("events", 1);
@@ -237,7 +236,7 @@ class ConfigApisTest {
     }
 
     @Test
-    void aLaneThatNoBrokerRunsIsRefused() {
+    void aLaneThatNoBrokerRunsIsRejected() {
         broker.cluster.createTopic("events", 1);
         assertThat(set(TOPIC, "wal.lane", "tape")).isEqualTo(Errors.INVALID_CONFIG);
         try (ControlFixture s3Only = new ControlFixture(Map.of("wal.lanes", "s3", "wal.lane", "s3"))) {
@@ -255,7 +254,7 @@ class ConfigApisTest {
     }
 
     @Test
-    void unknownResourcesAreAnsweredOneByOne() {
+    void unknownResourcesAreServedOneByOne() {
         assertThat(describeError(TOPIC)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(describeError(new ConfigResource(Type.TOPIC, "bad name"))).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
         assertThat(describeError(new ConfigResource(Type.BROKER, "7"))).isEqualTo(Errors.INVALID_REQUEST);

@@ -139,7 +139,7 @@ class TopicApisTest {
     }
 
     @Test
-    void everyMetadataVersionIsAnswered() {
+    void everyMetadataVersionIsServed() {
         broker.cluster.createTopic("events", 1);
         for (short version = 0; version <= 13; version++) {
             assertThat(metadataError("events", true, version)).isEqualTo(Errors.NONE);
@@ -179,7 +179,7 @@ class TopicApisTest {
     }
 
     @Test
-    void theClusterIsDescribedAndOtherEndpointsAreRefused() {
+    void theClusterIsDescribedAndOtherEndpointsAreRejected() {
         DescribeClusterResponse response = broker.call(new DescribeClusterRequest.Builder(
                         new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true))
                 .build((short) 2));
@@ -194,7 +194,7 @@ class TopicApisTest {
     }
 
     @Test
-    void topicsAreCreatedAndNamesThatAppearTwiceAreRefused() {
+    void topicsAreCreatedAndNamesThatAppearTwiceAreRejected() {
         CreateTopicsRequestData data = new CreateTopicsRequestData();
         for (String name : List.of("once", "twice", "twice", "__cluster_metadata")) {
             data.topics()
@@ -213,7 +213,7 @@ class TopicApisTest {
     }
 
     @Test
-    void aControllerThatIsNotActiveIsAnsweredWithNotController() {
+    void aControllerThatIsNotActiveIsRejectedWithNotController() {
         broker.cluster.failure = new FreshetException(ErrorKind.UNAVAILABLE, "no leader");
         CreateTopicsRequestData data = new CreateTopicsRequestData();
         data.topics().mustAdd(new CreatableTopic().setName("x").setNumPartitions(1));

@@ -39,7 +39,7 @@ class ApiRouterTest {
     }
 
     @Test
-    void whatAHandlerThrowsIsAnsweredInTheRequestsOwnResponse() {
+    void whatAHandlerThrowsIsReturnedInTheRequestsOwnResponse() {
         router.register(ApiKeys.LIST_GROUPS, request -> {
             throw new FreshetException(ErrorKind.INVALID, "nonsense");
         });
@@ -64,25 +64,25 @@ class ApiRouterTest {
     }
 
     @Test
-    void aFailedFutureIsAnsweredAndSoIsAFailureToMakeTheAnswer() {
+    void respondsWhenTheFutureOrBuildingTheResponseFails() {
         FakeRequest failed =
                 new FakeRequest(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build((short) 4));
-        Replies.whenDone(
+        AsyncResponses.whenDone(
                 failed,
                 CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception()),
                 nothing -> new ListGroupsResponse(null));
         assertThat(error(failed)).isEqualTo(Errors.NOT_COORDINATOR);
 
-        FakeRequest badAnswer =
+        FakeRequest badResponse =
                 new FakeRequest(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build((short) 4));
-        Replies.whenDone(badAnswer, CompletableFuture.completedFuture(1), one -> {
+        AsyncResponses.whenDone(badResponse, CompletableFuture.completedFuture(1), one -> {
             throw new IllegalStateException("bug");
         });
-        assertThat(error(badAnswer)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        assertThat(error(badResponse)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
     }
 
     @Test
-    void unknownVersionsAndSecondHandlersAreRefusedAtStart() {
+    void unknownVersionsAndSecondHandlersAreRejectedAtStart() {
         router.register(ApiKeys.LIST_GROUPS, request -> {});
 
         assertThatThrownBy(() -> router.register(ApiKeys.LIST_GROUPS, request -> {}))
@@ -92,7 +92,7 @@ class ApiRouterTest {
     }
 
     @Test
-    void apiVersionsTellsExactlyWhatIsRegistered() {
+    void apiVersionsReportsExactlyWhatIsRegistered() {
         try (ControlFixture broker = new ControlFixture()) {
             ApiVersionsResponse response = broker.call(new ApiVersionsRequest.Builder().build((short) 4));
 
@@ -114,7 +114,7 @@ class ApiRouterTest {
     }
 
     @Test
-    void apiVersionsRefusesUnnamedSoftwareAndClientsOfAnotherCluster() {
+    void apiVersionsRejectsUnnamedSoftwareAndClientsOfAnotherCluster() {
         try (ControlFixture broker = new ControlFixture()) {
             assertThat(versions(broker, named().setClientSoftwareName("no spaces allowed")))
                     .isEqualTo(Errors.INVALID_REQUEST);
@@ -159,7 +159,7 @@ class ApiRouterTest {
     }
 
     private static Errors error(FakeRequest request) {
-        ListGroupsResponse response = (ListGroupsResponse) request.answer().getNow(null);
+        ListGroupsResponse response = (ListGroupsResponse) request.response().getNow(null);
         assertThat(response).isNotNull();
         return Errors.forCode(response.data().errorCode());
     }

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Walks all APIs with callers who may do nothing, what the API needs, less than that, and everything. */
 class EveryApiIsGuardedTest {
-    private static final Set<Errors> REFUSALS = EnumSet.of(
+    private static final Set<Errors> REJECTIONS = EnumSet.of(
             Errors.TOPIC_AUTHORIZATION_FAILED,
             Errors.GROUP_AUTHORIZATION_FAILED,
             Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -67,7 +67,8 @@ class EveryApiIsGuardedTest {
     private static final Set<ApiKeys> OF_THE_QUORUM =
             EnumSet.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.ADD_RAFT_VOTER, ApiKeys.REMOVE_RAFT_VOTER);
 
-    private static final AclRights RIGHTS = new AclRights(Map.of("super.users", "User:root"), Clock.system());
+    private static final AclPermissions PERMISSIONS =
+            new AclPermissions(Map.of("super.users", "User:root"), Clock.system());
     private static final ScriptedPartitions RECORDS = new ScriptedPartitions();
     private static final TelemetryApis TELEMETRY =
             new TelemetryApis(new ClientPushes(Clock.system()), 1 << 20, Time.SYSTEM);
@@ -79,9 +80,9 @@ class EveryApiIsGuardedTest {
     static void start() {
         MemoryPartitionLogs partitions = new MemoryPartitionLogs();
         MemoryCluster cluster = new MemoryCluster(ControlFixture.NODE_ID, partitions);
-        cluster.addListener(RIGHTS);
-        RIGHTS.loaded();
-        broker = new ControlFixture(Map.of(), partitions, cluster, RIGHTS);
+        cluster.addListener(PERMISSIONS);
+        PERMISSIONS.loaded();
+        broker = new ControlFixture(Map.of(), partitions, cluster, PERMISSIONS);
         cluster.createTopic(GuardedRequests.TOPIC_NAME, 1);
         registerRecordApis(broker.router, cluster);
         shares = ShareApis.register(
@@ -96,7 +97,7 @@ class EveryApiIsGuardedTest {
                         (metrics, reader) -> new NoOpShareGroupDLQManager(),
                         Runnable::run,
                         CompletableFuture::join,
-                        RIGHTS,
+                        PERMISSIONS,
                         Time.SYSTEM),
                 broker.shares);
         OF_THE_QUORUM.forEach(api -> broker.router.register(api, request -> request.disconnect("served")));
@@ -110,12 +111,12 @@ class EveryApiIsGuardedTest {
                 new ProduceHandler(
                         new AppendTargets(
                                 new LedPartitions<>(id -> Optional.empty(), cluster::image, () -> true), id -> false),
-                        (producer, asked, support) -> CompletableFuture.completedFuture(Map.of()),
+                        (producer, requested, support) -> CompletableFuture.completedFuture(Map.of()),
                         () -> true,
                         Clock.system(),
                         scheduler,
                         new SimpleMeterRegistry(),
-                        RIGHTS));
+                        PERMISSIONS));
         router.register(
                 ApiKeys.FETCH,
                 new FetchHandler(
@@ -124,15 +125,19 @@ class EveryApiIsGuardedTest {
                         scheduler,
                         1000,
                         new SimpleMeterRegistry(),
-                        RIGHTS));
-        router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, RIGHTS));
-        router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, RIGHTS));
+                        PERMISSIONS));
+        router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, PERMISSIONS));
+        router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, PERMISSIONS));
         router.register(
                 ApiKeys.DELETE_RECORDS,
                 new DeleteRecordsHandler(
-                        led, broker.topicConfigs, () -> CompletableFuture.completedFuture(null), scheduler, RIGHTS));
+                        led,
+                        broker.topicConfigs,
+                        () -> CompletableFuture.completedFuture(null),
+                        scheduler,
+                        PERMISSIONS));
         TELEMETRY.register(router);
-        router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, RIGHTS));
+        router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, PERMISSIONS));
     }
 
     @AfterAll
@@ -156,22 +161,22 @@ class EveryApiIsGuardedTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void refusesWhoMayDoNothing(Row row) {
-        if (row.refusal() == Errors.NONE) {
-            assertThat(refusals(row, withRights(List.of()))).isEmpty();
+    void rejectsWhoMayDoNothing(Row row) {
+        if (row.rejection() == Errors.NONE) {
+            assertThat(rejections(row, withPermissions(List.of()))).isEmpty();
         } else {
-            assertThat(refusals(row, withRights(List.of()))).containsExactly(row.refusal());
+            assertThat(rejections(row, withPermissions(List.of()))).containsExactly(row.rejection());
         }
     }
 
     @ParameterizedTest
     @MethodSource("rows")
     void servesWhoHasWhatItNeedsAndNobodyWithLess(Row row) {
-        assertThat(refusals(row, withRights(row.needs()))).isEmpty();
+        assertThat(rejections(row, withPermissions(row.needs()))).isEmpty();
         for (Need lacking : row.needs()) {
             List<Need> rest = new ArrayList<>(row.needs());
             rest.remove(lacking);
-            assertThat(refusals(row, withRights(rest)))
+            assertThat(rejections(row, withPermissions(rest)))
                     .as("without %s", lacking)
                     .isNotEmpty();
         }
@@ -180,12 +185,12 @@ class EveryApiIsGuardedTest {
     @ParameterizedTest
     @MethodSource("rows")
     void servesSuperUsers(Row row) {
-        assertThat(refusals(row, new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "root")))
+        assertThat(rejections(row, new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "root")))
                 .isEmpty();
     }
 
-    /** A caller that nobody has been before, with ACLs for {@code needs}. */
-    private static KafkaPrincipal withRights(List<Need> needs) {
+    /** Creates a new principal with ACLs for {@code needs}. */
+    private static KafkaPrincipal withPermissions(List<Need> needs) {
         KafkaPrincipal caller = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "caller-" + callers++);
         for (Need need : needs) {
             broker.cluster.replay(List.of(new AccessControlEntryRecord()
@@ -201,8 +206,8 @@ class EveryApiIsGuardedTest {
         return caller;
     }
 
-    /** The errors about rights in the answer. */
-    private static Set<Errors> refusals(Row row, KafkaPrincipal caller) {
+    /** The authorization errors in the response. */
+    private static Set<Errors> rejections(Row row, KafkaPrincipal caller) {
         FakeRequest request = new FakeRequest(row.request(), caller);
         broker.router.handle(request);
         if (request.disconnected().isDone()) {
@@ -211,8 +216,8 @@ class EveryApiIsGuardedTest {
         try {
             Set<Errors> errors = EnumSet.noneOf(Errors.class);
             errors.addAll(
-                    request.answer().get(20, TimeUnit.SECONDS).errorCounts().keySet());
-            errors.retainAll(REFUSALS);
+                    request.response().get(20, TimeUnit.SECONDS).errorCounts().keySet());
+            errors.retainAll(REJECTIONS);
             return errors;
         } catch (Exception e) {
             throw new AssertionError("No answer to " + row, e);

@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** A request of each API, what a caller needs for it, and what Kafka answers a caller that lacks it. */
+/** A request for each API, the permissions that it requires, and the error that Kafka returns without them. */
 final class GuardedRequests {
     static final String TOPIC_NAME = "orders";
     static final String GROUP_ID = "readers";
@@ -34,8 +34,8 @@ final class GuardedRequests {
         }
     }
 
-    /** @param refusal NONE for an API that is open to everybody, or leaves out what the caller may not see */
-    record Row(ApiMessage body, int version, Errors refusal, List<Need> needs) {
+    /** @param rejection NONE for an API that is open to everybody, or leaves out what the caller may not see */
+    record Row(ApiMessage body, int version, Errors rejection, List<Need> needs) {
         ApiKeys api() {
             return ApiKeys.forId(body.apiKey());
         }
@@ -72,12 +72,12 @@ final class GuardedRequests {
         return new Need(CLUSTER, Resource.CLUSTER_NAME, operation);
     }
 
-    static Row row(ApiMessage body, Errors refusal, Need... needs) {
-        return row(body, ApiKeys.forId(body.apiKey()).latestVersion(false), refusal, needs);
+    static Row row(ApiMessage body, Errors rejection, Need... needs) {
+        return row(body, ApiKeys.forId(body.apiKey()).latestVersion(false), rejection, needs);
     }
 
-    static Row row(ApiMessage body, int version, Errors refusal, Need... needs) {
-        return new Row(body, version, refusal, List.of(needs));
+    static Row row(ApiMessage body, int version, Errors rejection, Need... needs) {
+        return new Row(body, version, rejection, List.of(needs));
     }
 
     static List<Row> all() {

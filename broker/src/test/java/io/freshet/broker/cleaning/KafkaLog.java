@@ -57,9 +57,9 @@ final class KafkaLog implements AutoCloseable {
     }
 
     KafkaLog(Path directory, LogConfig config) throws Exception {
-        File folder = Files.createDirectories(directory.resolve("topic-0")).toFile();
+        File dir = Files.createDirectories(directory.resolve("topic-0")).toFile();
         log = UnifiedLog.create(
-                folder,
+                dir,
                 config,
                 0,
                 0,

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** The manifest of one stream, with compare-and-swap. */
 final class MemoryManifest implements StreamMetadata, CompactionMetadata {
     final List<StreamSegment> segments = new ArrayList<>();
-    /** Runs before each swap, as if somebody else came first. */
+    /** Runs before each swap to simulate a concurrent change. */
     Runnable beforeReplace = () -> {};
 
     private final long streamId;

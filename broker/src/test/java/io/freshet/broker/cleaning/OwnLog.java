@@ -33,7 +33,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.jspecify.annotations.Nullable;
 
-/** One partition's committed segments in objects in memory, and what a partition tells its cleaner. */
+/** One partition's committed segments in in-memory objects, and the state that a partition exposes to its cleaner. */
 final class OwnLog {
     static final long STREAM = 42;
     static final TopicIdPartition ID = new TopicIdPartition(Uuid.ONE_UUID, 0, "topic");
@@ -58,9 +58,9 @@ final class OwnLog {
     final CleanablePartition partition = (CleanablePartition) Proxy.newProxyInstance(
             OwnLog.class.getClassLoader(),
             new Class<?>[] {CleanablePartition.class},
-            (proxy, method, arguments) -> answer(method.getName(), arguments));
+            (proxy, method, arguments) -> handle(method.getName(), arguments));
 
-    private @Nullable Object answer(String method, Object[] arguments) {
+    private @Nullable Object handle(String method, Object[] arguments) {
         switch (method) {
             case "id":
                 return ID;

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConfigVariablesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Map<String, String> values = new HashMap<>();
 
     @BeforeEach
     void providers() throws IOException {
-        Files.writeString(folder.resolve("secrets.properties"), "keystore = of the file\n");
-        Files.writeString(folder.resolve("password"), "of the folder");
+        Files.writeString(directory.resolve("secrets.properties"), "keystore = of the file\n");
+        Files.writeString(directory.resolve("password"), "of the folder");
         values.put("config.providers", "file, directory,env");
         values.put("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider");
         values.put(
@@ -31,9 +31,9 @@ class ConfigVariablesTest {
     }
 
     @Test
-    void valuesComeFromFilesFoldersAndTheEnvironment() {
-        values.put("ssl.keystore.password", "${file:" + folder.resolve("secrets.properties") + ":keystore}");
-        values.put("ssl.key.password", "${directory:" + folder + ":password}");
+    void valuesComeFromFilesDirectoriesAndTheEnvironment() {
+        values.put("ssl.keystore.password", "${file:" + directory.resolve("secrets.properties") + ":keystore}");
+        values.put("ssl.key.password", "${directory:" + directory + ":password}");
         values.put("log.dirs", "${env:PATH}/data");
         values.put("node.id", "1");
         assertThat(ConfigVariables.resolve(values))
@@ -49,7 +49,7 @@ class ConfigVariablesTest {
         values.put("ssl.key.password", "${env:NOBODY_HAS_SET_THIS}");
         assertThatThrownBy(() -> ConfigVariables.resolve(values))
                 .hasMessageContainingAll("ssl.key.password", "${env:NOBODY_HAS_SET_THIS}");
-        values.put("ssl.key.password", "${file:" + folder.resolve("absent") + ":key}");
+        values.put("ssl.key.password", "${file:" + directory.resolve("absent") + ":key}");
         assertThatThrownBy(() -> ConfigVariables.resolve(values)).hasMessageContaining("absent");
     }
 

@@ -90,7 +90,7 @@ class MemoryDefaultsTest {
         Map<String, String> given = new HashMap<>(minimal());
         given.put(FreshetKeys.WAL_CAPACITY_BYTES, Long.toString(100 * MIB));
 
-        Map<String, String> all = MemoryDefaults.addTo(given, 320 * MIB, 0L);
+        Map<String, String> all = MemoryDefaults.addTo(given, 320 * MIB, 256L);
 
         assertThat(all).containsAllEntriesOf(given);
         assertThat(ServerConfig.of(all).kafka().getLong(FreshetKeys.CACHE_TAIL_BYTES))

@@ -40,5 +40,4 @@ class SecretsTest {
     void otherAddressesAreNot(String value) {
         assertThat(Secrets.isSecret(STRING, value)).isFalse();
     }
-
 }

@@ -54,14 +54,14 @@ class ServerConfigTest {
     }
 
     @Test
-    void anUnknownKeyIsRefusedWithTheNearestOne() {
-        assertRefused("log.retention.houres", "1", "did you mean 'log.retention.hours'");
-        assertRefused("wal.capacity.byte", "1", "did you mean 'wal.capacity.bytes'");
+    void anUnknownKeyIsRejectedWithTheNearestOne() {
+        assertRejected("log.retention.houres", "1", "did you mean 'log.retention.hours'");
+        assertRejected("wal.capacity.byte", "1", "did you mean 'wal.capacity.bytes'");
     }
 
     @Test
     void aKeyThatResemblesNothingGetsNoSuggestion() {
-        assertRefused(
+        assertRejected(
                 "storage.bucket.name",
                 "x",
                 "'storage.bucket.name' is not a configuration key; see docs/reference/configuration.md");
@@ -89,19 +89,19 @@ class ServerConfigTest {
 
     @Test
     void rejectsMisspellingsThatEndangerDataOrAccess() {
-        assertRefused("log.retention.days", "90", "did you mean 'log.retention.");
-        assertRefused("authoriser.class.name", "x", "did you mean 'authorizer.class.name'");
-        assertRefused("ssl.clients.auth", "required", "did you mean 'ssl.client.auth'");
-        assertRefused("storge.uri", "s3://b", "did you mean 'storage.uri'");
+        assertRejected("log.retention.days", "90", "did you mean 'log.retention.");
+        assertRejected("authoriser.class.name", "x", "did you mean 'authorizer.class.name'");
+        assertRejected("ssl.clients.auth", "required", "did you mean 'ssl.client.auth'");
+        assertRejected("storge.uri", "s3://b", "did you mean 'storage.uri'");
         Map<String, String> withoutDirectory = minimal();
         withoutDirectory.remove("log.dirs");
-        assertRefused(withoutDirectory, "logs.dir", "/data", "did you mean 'log.dir'");
+        assertRejected(withoutDirectory, "logs.dir", "/data", "did you mean 'log.dir'");
     }
 
     @Test
     void namesOnlyKafkasOwnAuthorizer() {
         assertThat(ServerConfig.of(minimal()).authorizer()).isEmpty();
-        assertRefused(
+        assertRejected(
                 "authorizer.class.name",
                 "kafka.security.authorizer.AclAuthorizer",
                 "Set it to Kafka's org.apache.kafka.metadata");
@@ -112,17 +112,17 @@ class ServerConfigTest {
     }
 
     @Test
-    void refusesSuperUsersWhoWouldBeNobody() {
-        assertRefused(withAuthorizer(), "super.users", "root", "Use User:root");
-        assertRefused(withAuthorizer(), "super.users", "User:a,User:b", "Separate principals with ';'");
-        assertRefused(withAuthorizer(), "allow.everyone.if.no.acl.found", "yes", "must be true or false");
-        assertRefused("super.user", "User:a", "did you mean 'super.users'");
+    void rejectsSuperUsersWhoWouldBeNobody() {
+        assertRejected(withAuthorizer(), "super.users", "root", "Use User:root");
+        assertRejected(withAuthorizer(), "super.users", "User:a,User:b", "Separate principals with ';'");
+        assertRejected(withAuthorizer(), "allow.everyone.if.no.acl.found", "yes", "must be true or false");
+        assertRejected("super.user", "User:a", "did you mean 'super.users'");
     }
 
     @Test
-    void refusesControllersThatWouldRefuseEachOther() {
+    void rejectsControllersThatWouldRejectEachOther() {
         String others = "localhost:9093,two:9093,three:9093";
-        assertRefused(withAuthorizer(), "controller.quorum.bootstrap.servers", others, "User:ANONYMOUS");
+        assertRejected(withAuthorizer(), "controller.quorum.bootstrap.servers", others, "User:ANONYMOUS");
         Map<String, String> values = withAuthorizer();
         values.put("controller.quorum.bootstrap.servers", others);
         values.put("super.users", "User:ANONYMOUS");
@@ -185,7 +185,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aFileOfAKafkaWithZooKeeperIsToldWhatIsMissing() {
+    void reportsWhatAZooKeeperConfigurationLacks() {
         assertThatThrownBy(() -> ServerConfig.of(Map.of("broker.id", "1", "zookeeper.connect", "localhost:2181")))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining("process.roles, node.id");
@@ -213,7 +213,7 @@ class ServerConfigTest {
                 "storage.upload.bytes | 64MB | use a number without a unit",
             })
     void aWrongValueIsNamedWithItsCause(String key, String value, String hint) {
-        assertRefused(key, value, hint);
+        assertRejected(key, value, hint);
     }
 
     @Test
@@ -227,13 +227,13 @@ class ServerConfigTest {
 
     @Test
     void wrongValuesNameTheKey() {
-        assertRefused("num.partitions", "many", "num.partitions");
-        assertRefused("process.roles", "brooker", "process.roles");
-        assertRefused("process.roles", "broker", "must not contain a value appearing in the 'listeners'");
-        assertRefused("process.roles", "controller", "must only contain KRaft controller listeners");
-        assertRefused("controller.listener.names", "OTHER", "appearing in the 'listeners' configuration");
-        assertRefused("controller.quorum.bootstrap.servers", "", "controller.quorum.bootstrap.servers must contain");
-        assertRefused("cache.tail.bytes", "100000000", "wal.capacity.bytes");
+        assertRejected("num.partitions", "many", "num.partitions");
+        assertRejected("process.roles", "brooker", "process.roles");
+        assertRejected("process.roles", "broker", "must not contain a value appearing in the 'listeners'");
+        assertRejected("process.roles", "controller", "must only contain KRaft controller listeners");
+        assertRejected("controller.listener.names", "OTHER", "appearing in the 'listeners' configuration");
+        assertRejected("controller.quorum.bootstrap.servers", "", "controller.quorum.bootstrap.servers must contain");
+        assertRejected("cache.tail.bytes", "100000000", "wal.capacity.bytes");
     }
 
     @Test
@@ -252,9 +252,9 @@ class ServerConfigTest {
         small.put("wal.lane", "s3");
         assertThat(ServerConfig.of(small).wal().runs("block")).isFalse();
 
-        assertRefused("wal.lanes", "s3", "wal.lane=block is not listed in wal.lanes=s3");
-        assertRefused("wal.lanes", "block,tape", "tape");
-        assertRefused("wal.lane", "tape", "tape");
+        assertRejected("wal.lanes", "s3", "wal.lane=block is not listed in wal.lanes=s3");
+        assertRejected("wal.lanes", "block,tape", "tape");
+        assertRejected("wal.lane", "tape", "tape");
     }
 
     @Test
@@ -264,17 +264,17 @@ class ServerConfigTest {
         values.put("log.retention.hours", "-1");
 
         assertThat(ServerConfig.of(values).connectionsMaxIdleMs()).isGreaterThan(3_000_000_000_000L);
-        assertRefused("log.retention.hours", "0", "Use -1 to retain records forever");
-        assertRefused("log.roll.hours", "0", "log.roll.hours");
-        assertRefused("broker.session.timeout.ms", "0", "broker.session.timeout.ms");
-        assertRefused("broker.heartbeat.interval.ms", "-1", "broker.heartbeat.interval.ms");
+        assertRejected("log.retention.hours", "0", "Use -1 to retain records forever");
+        assertRejected("log.roll.hours", "0", "log.roll.hours");
+        assertRejected("broker.session.timeout.ms", "0", "broker.session.timeout.ms");
+        assertRejected("broker.heartbeat.interval.ms", "-1", "broker.heartbeat.interval.ms");
     }
 
-    private static void assertRefused(String key, String value, String hint) {
-        assertRefused(minimal(), key, value, hint);
+    private static void assertRejected(String key, String value, String hint) {
+        assertRejected(minimal(), key, value, hint);
     }
 
-    private static void assertRefused(Map<String, String> values, String key, String value, String hint) {
+    private static void assertRejected(Map<String, String> values, String key, String value, String hint) {
         values.put(key, value);
         assertThatThrownBy(() -> ServerConfig.of(values))
                 .isInstanceOfSatisfying(
@@ -296,7 +296,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void theSchemeOfTheHttpListenerSaysWhetherItSpeaksTls() {
+    void theSchemeOfTheHttpListenerSpecifiesWhetherItSpeaksTls() {
         Map<String, String> values = minimal();
         values.put("http.listener", "https://:8443");
         assertThat(ServerConfig.of(values).httpListener()).isEqualTo("0.0.0.0:8443");

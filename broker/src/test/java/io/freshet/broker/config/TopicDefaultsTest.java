@@ -59,7 +59,7 @@ class TopicDefaultsTest {
         "log.roll.jitter.ms,       -1, segment.jitter.ms",
         "log.flush.interval.ms,    -1, flush.ms",
     })
-    void whatTopicsCannotHaveIsRefusedAtTheStart(String name, String value, String hint) {
+    void whatTopicsCannotHaveIsRejectedAtTheStart(String name, String value, String hint) {
         assertThatThrownBy(() -> TopicDefaults.check(List.of(Map.of(name, value))))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(name + "=" + value)

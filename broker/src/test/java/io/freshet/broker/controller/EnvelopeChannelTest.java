@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Commands in envelopes over real sockets: what arrives, what is lost, and what is told about it. */
+/** Tests commands in envelopes over real sockets: delivery, loss and the reported outcome. */
 class EnvelopeChannelTest {
     private static final long TIMEOUT_MS = 20_000;
 
@@ -57,25 +57,25 @@ class EnvelopeChannelTest {
     }
 
     @Test
-    void carriesCommandsAndAnswers() throws Exception {
+    void carriesCommandsAndResponses() throws Exception {
         Node node = serve(0, command -> CompletableFuture.completedFuture(reversed(command)));
         for (int size : new int[] {0, 1, 1_000, 5_000_000}) {
             byte[] bytes = new byte[size];
             for (int i = 0; i < size; i++) {
                 bytes[i] = (byte) (i * 31);
             }
-            ByteBuffer answer = get(channel.send(node, ByteBuffer.wrap(bytes), TIMEOUT_MS));
-            assertThat(answer).isEqualTo(reversed(ByteBuffer.wrap(bytes)));
+            ByteBuffer response = get(channel.send(node, ByteBuffer.wrap(bytes), TIMEOUT_MS));
+            assertThat(response).isEqualTo(reversed(ByteBuffer.wrap(bytes)));
         }
     }
 
     @Test
-    void doesNotWaitForAnAnswerBeforeTheNextCommand() throws Exception {
+    void doesNotWaitForAResponseBeforeTheNextCommand() throws Exception {
         List<CompletableFuture<ByteBuffer>> arrived = new CopyOnWriteArrayList<>();
         Node node = serve(0, command -> {
-            CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-            arrived.add(answer);
-            return answer;
+            CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+            arrived.add(response);
+            return response;
         });
         List<CompletableFuture<ByteBuffer>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -114,12 +114,12 @@ class EnvelopeChannelTest {
         }
     }
 
-    /** A server that has answered one command, so that the connection stands, and answers no other. */
+    /** A server that has responded to one command, to establish the connection, and responds to no others. */
     private Node serveFirstOnly() throws Exception {
-        AtomicBoolean hasAnswered = new AtomicBoolean();
+        AtomicBoolean hasResponded = new AtomicBoolean();
         Node node = serve(
                 0,
-                command -> hasAnswered.getAndSet(true)
+                command -> hasResponded.getAndSet(true)
                         ? new CompletableFuture<>()
                         : CompletableFuture.completedFuture(reversed(command)));
         assertThat(get(channel.send(node, number(0), TIMEOUT_MS))).isEqualTo(reversed(number(0)));
@@ -127,7 +127,7 @@ class EnvelopeChannelTest {
     }
 
     @Test
-    void whatWasSentAndNotAnsweredMayHaveArrived() throws Exception {
+    void whatWasSentWithoutAResponseMayHaveArrived() throws Exception {
         Node node = serveFirstOnly();
         assertThat(failure(channel.send(node, number(1), 300)).kind()).isEqualTo(ErrorKind.INDETERMINATE);
         CompletableFuture<ByteBuffer> cut = channel.send(node, number(2), TIMEOUT_MS);
@@ -137,7 +137,7 @@ class EnvelopeChannelTest {
     }
 
     @Test
-    void aServerThatSaysNothingGetsNothing() throws Exception {
+    void aSilentServerGetsNothing() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Node node = new Node(3, "127.0.0.1", silent.getLocalPort());
             assertThat(failure(channel.send(node, number(1), 500)).kind()).isEqualTo(ErrorKind.UNAVAILABLE);
@@ -160,7 +160,7 @@ class EnvelopeChannelTest {
     }
 
     @Test
-    void bytesThatAreNoAnswerLoseWhatWasSentAndNothingElse() throws Exception {
+    void bytesThatAreNoResponseLoseWhatWasSentAndNothingElse() throws Exception {
         ServerSocket garbage = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Thread talker = new Thread(() -> talkNonsense(garbage));
         talker.start();
@@ -217,14 +217,14 @@ class EnvelopeChannelTest {
         return reversed.flip();
     }
 
-    private static ByteBuffer get(CompletableFuture<ByteBuffer> answer) throws Exception {
-        return answer.get(30, TimeUnit.SECONDS);
+    private static ByteBuffer get(CompletableFuture<ByteBuffer> response) throws Exception {
+        return response.get(30, TimeUnit.SECONDS);
     }
 
-    private static FreshetException failure(CompletableFuture<ByteBuffer> answer)
+    private static FreshetException failure(CompletableFuture<ByteBuffer> response)
             throws InterruptedException, TimeoutException {
         try {
-            ByteBuffer bytes = answer.get(30, TimeUnit.SECONDS);
+            ByteBuffer bytes = response.get(30, TimeUnit.SECONDS);
             throw new AssertionError("Answered with " + bytes);
         } catch (ExecutionException e) {
             return FreshetException.of(e);

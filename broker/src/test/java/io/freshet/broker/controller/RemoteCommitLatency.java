@@ -129,7 +129,7 @@ final class RemoteCommitLatency {
 
     private static KafkaServer serve(QuorumNode node, ApiRouter router, int port) {
         new RaftApis(node).register(router);
-        new EnvelopeApi(command -> node.answerCommand(command)).register(router);
+        new EnvelopeApi(command -> node.handleCommand(command)).register(router);
         router.register(
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsHandler(

@@ -45,7 +45,7 @@ class LeaseGateTest {
     }
 
     private Set<Errors> errorsOf(FakeRequest request) {
-        return request.answer().join().errorCounts().keySet();
+        return request.response().join().errorCounts().keySet();
     }
 
     private void awaitLoaded() {
@@ -61,7 +61,7 @@ class LeaseGateTest {
         FakeRequest request = send(offsetFetch());
         await().until(() -> scheduler.taskCount() == 1);
         scheduler.advance(LeaseGate.MAX_WAIT_MS - 1);
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         renew.run();
 
         assertThat(errorsOf(request)).containsExactly(Errors.NONE);

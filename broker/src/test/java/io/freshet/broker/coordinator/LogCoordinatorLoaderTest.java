@@ -41,7 +41,7 @@ class LogCoordinatorLoaderTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Long> replayed = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
-    private final Elections elections = new Elections(
+    private final CoordinatorElections elections = new CoordinatorElections(
             PARTITION.topic(),
             logs,
             (partition, epoch) -> changes.add("elect"),
@@ -117,7 +117,7 @@ class LogCoordinatorLoaderTest {
     }
 
     @Test
-    void givesUpWhenThePartitionHasGoneElsewhere() {
+    void failsWhenThePartitionHasGoneElsewhere() {
         MemoryLog log = openWithTwoRecords();
         log.failReads(GONE);
         CompletableFuture<LoadSummary> done = load();

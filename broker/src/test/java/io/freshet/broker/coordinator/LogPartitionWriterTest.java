@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.fake.MemoryPartitionLogs;
 import io.freshet.broker.fake.MemoryPartitionLogs.MemoryLog;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.buffer.SharedBytes;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +59,7 @@ class LogPartitionWriterTest {
     }
 
     @Test
-    void offsetsAreKnownAtOnceAndDurabilityIsToldLater() {
+    void offsetsAreKnownAtOnceAndDurabilityIsReportedLater() {
         MemoryLog log = open();
         List<Long> highWatermarks = new CopyOnWriteArrayList<>();
         PartitionWriter.Listener listener = (partition, offset) -> highWatermarks.add(offset);
@@ -141,7 +141,7 @@ class LogPartitionWriterTest {
         Runnable renew = logs.expireLease();
         writer.registerListener(PARTITION, (partition, offset) -> reported.add(offset));
         CompletableFuture<Long> last = log.append(
-                        records("b"), SharedBytes.unpooled(records("b").buffer()), AppendTerms.COORDINATOR)
+                        records("b"), SharedBytes.unpooled(records("b").buffer()), AppendParams.COORDINATOR)
                 .durable();
         flush.run();
         last.join();

@@ -37,7 +37,7 @@ public abstract class BatchLog implements PartitionLog {
         sizeBytes += batch.sizeInBytes();
     }
 
-    /** Makes what is before {@code endOffset} visible and stable, and tells the listeners. */
+    /** Makes the records before {@code endOffset} visible and stable, and notifies the listeners. */
     protected final void advanceTo(long endOffset) {
         highWatermark = endOffset;
         lastStableOffset = endOffset;

@@ -8,9 +8,9 @@ import io.freshet.broker.admin.ControlApis;
 import io.freshet.broker.admin.ControlParts;
 import io.freshet.broker.admin.TopicConfigs;
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Entrances;
-import io.freshet.broker.api.Rights;
-import io.freshet.broker.authentication.LoginTokens;
+import io.freshet.broker.api.AuthorizationChecks;
+import io.freshet.broker.api.Permissions;
+import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.coordinator.BrokerRequests;
 import io.freshet.broker.coordinator.CoordinatorParts;
@@ -98,13 +98,16 @@ public final class ControlFixture implements AutoCloseable {
 
     /** A new broker process over {@code cluster}, or a new cluster if that is null. */
     public ControlFixture(Map<String, String> overrides, MemoryPartitionLogs partitions, MemoryCluster cluster) {
-        this(overrides, partitions, cluster, Rights.ALL);
+        this(overrides, partitions, cluster, Permissions.ALL);
     }
 
     /** The same with callers who may not do everything. */
     public ControlFixture(
-            Map<String, String> overrides, MemoryPartitionLogs partitions, MemoryCluster cluster, Rights rights) {
-        this.router = new ApiRouter(rights, Entrances::ofBroker);
+            Map<String, String> overrides,
+            MemoryPartitionLogs partitions,
+            MemoryCluster cluster,
+            Permissions permissions) {
+        this.router = new ApiRouter(permissions, AuthorizationChecks::ofBroker);
         Map<String, String> file = new HashMap<>(Map.of(
                 "group.initial.rebalance.delay.ms", "0",
                 "offsets.topic.num.partitions", "3",
@@ -137,7 +140,7 @@ public final class ControlFixture implements AutoCloseable {
         this.groups = GroupCoordination.start(
                 parts,
                 new CoordinatorCalls(NODE_ID, "PLAINTEXT", this.cluster, transactions, others),
-                rights,
+                permissions,
                 new GroupCoordination.Sources(
                         GroupCoordination.Sources.configs(configs.values()),
                         new NoOpStatePersister(),
@@ -158,7 +161,7 @@ public final class ControlFixture implements AutoCloseable {
         this.shares = ShareCoordination.start(parts);
         MarkerWriter markers = new MarkerWriter(partitions, groups.coordinator(), Time.SYSTEM);
         transactions.start(new MarkerDelivery(NODE_ID, "PLAINTEXT", this.cluster, markers, others, parts.scheduler()));
-        LoginTokens tokens = new LoginTokens(configs.values(), Clock.system());
+        DelegationTokens tokens = new DelegationTokens(configs.values(), Clock.system());
         this.cluster.addListener(tokens);
         ControlApis.register(
                 router,
@@ -172,16 +175,16 @@ public final class ControlFixture implements AutoCloseable {
                         shares,
                         partitions,
                         log -> ((MemoryPartitionLogs.MemoryLog) log).sizeBytes(),
-                        rights,
+                        permissions,
                         tokens,
                         "memory:"));
     }
 
-    /** Sends {@code request} and returns its answer, which must come within some seconds. */
+    /** Sends {@code request} and returns its response, which must arrive within a few seconds. */
     @SuppressWarnings("unchecked")
     public <T extends AbstractResponse> T call(AbstractRequest request) {
         try {
-            return (T) send(request).answer().get(20, TimeUnit.SECONDS);
+            return (T) send(request).response().get(20, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new AssertionError("No answer to " + request, e);
         }

@@ -5,7 +5,7 @@ import io.freshet.common.buffer.SharedBytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Bytes whose references are counted by somebody else, from the first one on. */
+/** Bytes whose references, including the first, are counted externally. */
 final class CountedBytes implements SharedBytes {
     private final ByteBuffer bytes;
     private final AtomicInteger references;

@@ -23,14 +23,14 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /** A request that went through its bytes, as from the wire. It keeps how it ended and counts the references on its parts. */
 public final class FakeRequest implements KafkaRequest {
     private volatile long pausedMs;
-    /** An end without an answer, as acks=0 has. */
+    /** Completion without a response, as with acks=0. */
     public static final String NOTHING = "nothing";
 
     private final RequestHeader header;
     private final AbstractRequest body;
     private final List<Object> ends = new CopyOnWriteArrayList<>();
     private final AtomicInteger references = new AtomicInteger();
-    private final CompletableFuture<AbstractResponse> answer = new CompletableFuture<>();
+    private final CompletableFuture<AbstractResponse> result = new CompletableFuture<>();
     private final CompletableFuture<String> disconnected = new CompletableFuture<>();
     private final List<CompletableFuture<?>> effects = new CopyOnWriteArrayList<>();
 
@@ -47,26 +47,26 @@ public final class FakeRequest implements KafkaRequest {
         this.body = AbstractRequest.parseRequest(request.apiKey(), request.version(), request.serialize()).request;
     }
 
-    /** Of a request that was ended without an answer: what later requests of its connection wait for. */
+    /** For a request that completed without a response, the future that later requests on its connection wait for. */
     public CompletableFuture<?> effect() {
         return effects.get(0);
     }
 
-    public boolean isAnswered() {
-        return answer.isDone();
+    public boolean hasResponse() {
+        return result.isDone();
     }
 
-    /** The one answer, as it was given. */
-    public <T extends AbstractResponse> T answer(Class<T> type) {
+    /** The single response, as the handler passed it. */
+    public <T extends AbstractResponse> T response(Class<T> type) {
         if (ends.size() != 1) {
             throw new AssertionError(ends.size() + " ends of " + header + ": " + ends);
         }
         return type.cast(ends.get(0));
     }
 
-    /** The answer after it went through its bytes. */
-    public CompletableFuture<AbstractResponse> answer() {
-        return answer.thenApply(this::throughBytes);
+    /** The response after a serialization round trip. */
+    public CompletableFuture<AbstractResponse> response() {
+        return result.thenApply(this::throughBytes);
     }
 
     private AbstractResponse throughBytes(AbstractResponse response) {
@@ -146,14 +146,14 @@ public final class FakeRequest implements KafkaRequest {
     @Override
     public void respond(AbstractResponse response) {
         end(response);
-        answer.complete(response);
+        result.complete(response);
     }
 
     @Override
     public void respondNothing(CompletableFuture<?> effect) {
         end(NOTHING);
         effects.add(effect);
-        answer.completeExceptionally(new IllegalStateException("No answer"));
+        result.completeExceptionally(new IllegalStateException("No answer"));
     }
 
     @Override
@@ -179,7 +179,7 @@ public final class FakeRequest implements KafkaRequest {
         pausedMs = Math.max(pausedMs, ms);
     }
 
-    /** How long its connection was told to pause. */
+    /** The pause requested for its connection. */
     public long pausedMs() {
         return pausedMs;
     }

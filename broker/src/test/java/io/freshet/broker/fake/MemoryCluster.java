@@ -111,7 +111,7 @@ public final class MemoryCluster implements MetadataNode, ClusterController {
 
     /** What the tests of the broker do not need. */
     @Override
-    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
+    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
         throw new UnsupportedOperationException(type.name());
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.fake;
 
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.FreshetException;
@@ -150,7 +150,7 @@ public final class MemoryPartitionLogs implements PartitionLogs, AutoCloseable {
         }
 
         @Override
-        public synchronized Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
+        public synchronized Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
             if (logs.get(id().topicPartition()) != this) {
                 throw new NotLeaderOrFollowerException("closed");
             }

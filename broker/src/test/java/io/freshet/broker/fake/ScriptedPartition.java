@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.fake;
 
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.LoadCounters;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.broker.traffic.TopicTraffic;
@@ -62,7 +62,7 @@ public final class ScriptedPartition extends BatchLog implements PartitionQuerie
         batches.remove(index);
     }
 
-    /** Makes everything visible and tells the listeners. */
+    /** Makes all records visible and notifies the listeners. */
     public ScriptedPartition advance() {
         advanceTo(logEndOffset);
         return this;
@@ -198,7 +198,7 @@ public final class ScriptedPartition extends BatchLog implements PartitionQuerie
     }
 
     @Override
-    public Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
+    public Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
         throw new UnsupportedOperationException("filled by add()");
     }
 

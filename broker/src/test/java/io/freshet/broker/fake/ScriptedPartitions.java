@@ -54,12 +54,12 @@ public final class ScriptedPartitions implements PartitionLogs, AutoCloseable {
         SimpleRecord[] records = IntStream.range(0, timestampsMs.length)
                 .mapToObj(i -> new SimpleRecord(timestampsMs[i], ("value-" + (baseOffset + i)).getBytes(UTF_8)))
                 .toArray(SimpleRecord[]::new);
-        MemoryRecords made = MemoryRecords.withRecords(
+        MemoryRecords created = MemoryRecords.withRecords(
                 RecordBatch.CURRENT_MAGIC_VALUE, baseOffset, compression, timestampType, records);
         if (timestampType == TimestampType.LOG_APPEND_TIME) {
-            made.batches().forEach(batch -> batch.setMaxTimestamp(timestampType, timestampsMs[0]));
+            created.batches().forEach(batch -> batch.setMaxTimestamp(timestampType, timestampsMs[0]));
         }
-        return made;
+        return created;
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that becomes durable, refuses or fails when a test says so; it can be reopened with what was durable. */
+/** A stream whose appends become durable, are rejected or fail under the test's control. It can be reopened with its durable records. */
 public final class ScriptedStream implements StreamLog {
     private final int leaderEpoch;
     private final List<ByteBuffer> batches = new ArrayList<>();
@@ -33,7 +33,7 @@ public final class ScriptedStream implements StreamLog {
     private long endOffset;
     private long durableEndOffset;
     private long uploadedEndOffset;
-    public @Nullable FreshetException refusal;
+    public @Nullable FreshetException rejection;
     public boolean closed;
     /** Otherwise reads return nothing. */
     public boolean isReadable;
@@ -77,8 +77,8 @@ public final class ScriptedStream implements StreamLog {
         }
     }
 
-    /** All appends are durable, but nobody has been told yet. */
-    public void durableUntold() {
+    /** Makes all appends durable without reporting it yet. */
+    public void durableUnreported() {
         durableEndOffset = endOffset;
     }
 
@@ -95,8 +95,8 @@ public final class ScriptedStream implements StreamLog {
 
     @Override
     public void append(StreamAppend append) {
-        if (refusal != null) {
-            throw refusal;
+        if (rejection != null) {
+            throw rejection;
         }
         if (append.baseOffset() != endOffset) {
             throw new FreshetException(ErrorKind.INVALID, "expected " + endOffset + ", got " + append.baseOffset());

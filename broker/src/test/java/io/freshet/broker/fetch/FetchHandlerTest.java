@@ -4,7 +4,7 @@ package io.freshet.broker.fetch;
 import static io.freshet.broker.fake.ScriptedPartitions.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedPartition;
@@ -55,7 +55,7 @@ class FetchHandlerTest {
                 scheduler,
                 maxBytes,
                 new SimpleMeterRegistry(),
-                Rights.ALL);
+                Permissions.ALL);
     }
 
     @AfterEach
@@ -94,16 +94,16 @@ class FetchHandlerTest {
 
     private static FetchResponseData.PartitionData only(FakeRequest request) {
         List<FetchResponseData.FetchableTopicResponse> topics =
-                request.answer(FetchResponse.class).data().responses();
+                request.response(FetchResponse.class).data().responses();
         assertThat(topics).hasSize(1);
         assertThat(topics.get(0).partitions()).hasSize(1);
         return topics.get(0).partitions().get(0);
     }
 
-    private static void assertRecords(FetchResponseData.PartitionData answer, int slices) {
-        assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-        assertThat(answer.records()).isInstanceOf(SlicedRecords.class);
-        assertThat(((SlicedRecords) answer.records()).slices()).hasSize(slices);
+    private static void assertRecords(FetchResponseData.PartitionData response, int slices) {
+        assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+        assertThat(response.records()).isInstanceOf(SlicedRecords.class);
+        assertThat(((SlicedRecords) response.records()).slices()).hasSize(slices);
     }
 
     @Test
@@ -117,7 +117,7 @@ class FetchHandlerTest {
                 scheduler,
                 FetchHandler.DEFAULT_MAX_BYTES,
                 new SimpleMeterRegistry(),
-                Rights.ALL);
+                Permissions.ALL);
         FakeRequest within =
                 new FakeRequest(fetch(partition, from(partition, 0, 1 << 20)).build(NEWEST));
         FakeRequest beyond =
@@ -131,22 +131,22 @@ class FetchHandlerTest {
     }
 
     @Test
-    void answersTailDataAtOnce() {
+    void returnsTailDataAtOnce() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1, 2)).add(batch(2, 3)).advance();
 
         FakeRequest request = send(fetch(partition, from(partition, 0, 1 << 20)));
 
-        FetchResponseData.PartitionData answer = only(request);
-        assertRecords(answer, 2);
-        assertThat(answer.highWatermark()).isEqualTo(3);
-        assertThat(answer.lastStableOffset()).isEqualTo(3);
-        assertThat(answer.logStartOffset()).isZero();
-        assertThat(answer.preferredReadReplica()).isEqualTo(-1);
-        assertThat(answer.abortedTransactions()).isNull();
+        FetchResponseData.PartitionData response = only(request);
+        assertRecords(response, 2);
+        assertThat(response.highWatermark()).isEqualTo(3);
+        assertThat(response.lastStableOffset()).isEqualTo(3);
+        assertThat(response.logStartOffset()).isZero();
+        assertThat(response.preferredReadReplica()).isEqualTo(-1);
+        assertThat(response.abortedTransactions()).isNull();
         assertThat(partition.reads).isEqualTo(1);
         assertThat(scheduler.taskCount()).isZero();
-        ((SlicedRecords) answer.records()).release();
+        ((SlicedRecords) response.records()).release();
         assertThat(partition.references).hasValue(0);
     }
 
@@ -168,13 +168,13 @@ class FetchHandlerTest {
     }
 
     @Test
-    void answersByTopicNameInOldVersions() {
+    void respondsByTopicNameInOldVersions() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1)).advance();
         for (short version = 4; version <= 12; version++) {
             FakeRequest request = send(fetch(partition, from(partition, 0, 1 << 20)), version);
             assertRecords(only(request), 1);
-            assertThat(request.answer(FetchResponse.class)
+            assertThat(request.response(FetchResponse.class)
                             .data()
                             .responses()
                             .get(0)
@@ -187,10 +187,10 @@ class FetchHandlerTest {
     void waitsForTheHighWatermarkWithoutATimer() {
         ScriptedPartition partition = partitions.open("a");
         FakeRequest request = send(fetch(partition, from(partition, 0, 1 << 20)));
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
 
         partition.add(batch(0, 1));
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         partition.advance();
 
         assertRecords(only(request), 1);
@@ -199,12 +199,12 @@ class FetchHandlerTest {
     }
 
     @Test
-    void answersEmptyWhenTheTimeIsUp() {
+    void returnsEmptyWhenTheTimeIsUp() {
         ScriptedPartition partition = partitions.open("a");
         FakeRequest request = send(fetch(partition, from(partition, 0, 1 << 20)));
 
         scheduler.advance(WAIT_MS - 1);
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         scheduler.advance(1);
 
         assertThat(only(request).records()).isSameAs(MemoryRecords.EMPTY);
@@ -225,7 +225,7 @@ class FetchHandlerTest {
                 .setMaxBytes(1 << 20));
 
         scheduler.advance(FetchHandler.MAX_WAIT_MS - 1);
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         scheduler.advance(1);
 
         assertThat(only(request).records()).isSameAs(MemoryRecords.EMPTY);
@@ -240,7 +240,7 @@ class FetchHandlerTest {
 
         partition.add(batch(0, 1)).advance();
         partition.add(batch(1, 1)).advance();
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         assertThat(partition.reads).isEqualTo(2);
         partition.add(batch(2, 1)).advance();
 
@@ -260,11 +260,11 @@ class FetchHandlerTest {
         FakeRequest request =
                 send(fetch(partition, from(partition, 0, 1 << 20)).isolationLevel(IsolationLevel.READ_COMMITTED));
 
-        FetchResponseData.PartitionData answer = only(request);
-        assertRecords(answer, 1);
-        assertThat(answer.lastStableOffset()).isEqualTo(1);
-        assertThat(answer.highWatermark()).isEqualTo(2);
-        assertThat(answer.abortedTransactions())
+        FetchResponseData.PartitionData response = only(request);
+        assertRecords(response, 1);
+        assertThat(response.lastStableOffset()).isEqualTo(1);
+        assertThat(response.highWatermark()).isEqualTo(2);
+        assertThat(response.abortedTransactions())
                 .containsExactly(new FetchResponseData.AbortedTransaction()
                         .setProducerId(7)
                         .setFirstOffset(0));
@@ -317,15 +317,15 @@ class FetchHandlerTest {
         wanted.put(first.id().topicPartition(), from(first, 0, 1));
         wanted.put(second.id().topicPartition(), from(second, 0, 1));
 
-        FetchResponse answer = send(fetch(1, wanted).setMaxBytes(1)).answer(FetchResponse.class);
+        FetchResponse response = send(fetch(1, wanted).setMaxBytes(1)).response(FetchResponse.class);
 
-        assertRecords(answer.data().responses().get(0).partitions().get(0), 1);
-        assertThat(answer.data().responses().get(1).partitions().get(0).records())
+        assertRecords(response.data().responses().get(0).partitions().get(0), 1);
+        assertThat(response.data().responses().get(1).partitions().get(0).records())
                 .isSameAs(MemoryRecords.EMPTY);
     }
 
     @Test
-    void keepsTheWholeAnswerBelowTheBrokersLimit() {
+    void keepsTheWholeResponseBelowTheBrokersLimit() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1)).add(batch(1, 1)).add(batch(2, 1)).advance();
         FakeRequest request =
@@ -353,9 +353,9 @@ class FetchHandlerTest {
         assertThat(first.heldReads).hasSize(1);
         assertThat(second.heldReads).hasSize(1);
         second.releaseReads();
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         first.releaseReads();
-        request.answer(FetchResponse.class)
+        request.response(FetchResponse.class)
                 .data()
                 .responses()
                 .forEach(topic -> assertRecords(topic.partitions().get(0), 1));
@@ -377,7 +377,7 @@ class FetchHandlerTest {
 
         assertThat(cold).allSatisfy(partition -> assertThat(partition.heldReads).hasSize(1));
         cold.forEach(ScriptedPartition::releaseReads);
-        assertThat(request.answer(FetchResponse.class).data().responses())
+        assertThat(request.response(FetchResponse.class).data().responses())
                 .hasSize(3)
                 .allSatisfy(topic -> assertRecords(topic.partitions().get(0), 1));
     }
@@ -393,25 +393,25 @@ class FetchHandlerTest {
         }
         FakeRequest request = send(fetch(1, wanted));
         scheduler.advance(3 * LateReads.STALL_MS);
-        assertThat(request.isAnswered())
+        assertThat(request.hasResponse())
                 .as("without records, it holds no memory")
                 .isFalse();
 
         cold.get(1).releaseReads();
         scheduler.advance(LateReads.STALL_MS);
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
         scheduler.advance(LateReads.STALL_MS);
         cold.get(0).releaseReads();
 
         List<FetchResponseData.FetchableTopicResponse> topics =
-                request.answer(FetchResponse.class).data().responses();
+                request.response(FetchResponse.class).data().responses();
         assertThat(topics.get(0).partitions().get(0).errorCode()).isZero();
         assertThat(topics.get(0).partitions().get(0).records().sizeInBytes()).isZero();
         assertRecords(topics.get(1).partitions().get(0), 1);
     }
 
     @Test
-    void tellsWhatIsWrongWithARequest() {
+    void reportsWhatIsWrongWithARequest() {
         ScriptedPartition partition = partitions.open("a");
         partition.leaderEpoch = 5;
         partition.add(batch(0, 1)).add(batch(1, 1)).advance();
@@ -437,8 +437,8 @@ class FetchHandlerTest {
         partition.add(batch(0, 1, 2)).advance();
         MemoryRecords sent = batch(0, 1, 2);
 
-        FetchResponseData.PartitionData answer = only(send(fetch(partition, from(partition, 0, 1 << 20))));
-        ((SlicedRecords) answer.records()).release();
+        FetchResponseData.PartitionData response = only(send(fetch(partition, from(partition, 0, 1 << 20))));
+        ((SlicedRecords) response.records()).release();
         ((SlicedRecords) only(send(fetch(partition, from(partition, 0, 1 << 20))))
                         .records())
                 .release();
@@ -451,13 +451,13 @@ class FetchHandlerTest {
     }
 
     private Errors errorOf(ScriptedPartition partition, PartitionData wanted) {
-        FetchResponseData.PartitionData answer = only(send(fetch(partition, wanted)));
-        assertThat(answer.records().sizeInBytes()).isZero();
-        return Errors.forCode(answer.errorCode());
+        FetchResponseData.PartitionData response = only(send(fetch(partition, wanted)));
+        assertThat(response.records().sizeInBytes()).isZero();
+        return Errors.forCode(response.errorCode());
     }
 
     @Test
-    void answersUnknownTopicsAndPartitionsByName() {
+    void respondsToUnknownTopicsAndPartitionsByName() {
         ScriptedPartition partition = partitions.open("a");
         PartitionData wanted = from(partition, 0, 1000);
         for (TopicPartition unknown : List.of(new TopicPartition("b", 0), new TopicPartition("a", 1))) {
@@ -480,9 +480,9 @@ class FetchHandlerTest {
 
         for (short version : new short[] {12, NEWEST}) {
             FakeRequest request = send(fetch(1, version == 12 ? byName : byId), version);
-            assertThat(request.isAnswered()).isFalse();
+            assertThat(request.hasResponse()).isFalse();
             scheduler.advance(WAIT_MS);
-            assertThat(request.answer(FetchResponse.class).data().responses())
+            assertThat(request.response(FetchResponse.class).data().responses())
                     .extracting(
                             topic -> Errors.forCode(topic.partitions().get(0).errorCode()))
                     .containsOnlyOnce(Errors.NONE)
@@ -491,19 +491,19 @@ class FetchHandlerTest {
     }
 
     @Test
-    void tellsWhereTheHistoryDiverged() {
+    void reportsWhereTheHistoryDiverged() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1)).add(batch(1, 1)).advance();
         partition.leaderEpoch = 4;
         partition.epochStarts.put(4, 1L);
 
-        FetchResponseData.PartitionData answer =
+        FetchResponseData.PartitionData response =
                 only(send(fetch(partition, from(partition, 2, 1000, Optional.of(4), Optional.of(3)))));
 
-        assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-        assertThat(answer.divergingEpoch().epoch()).isZero();
-        assertThat(answer.divergingEpoch().endOffset()).isEqualTo(1);
-        assertThat(answer.records()).isSameAs(MemoryRecords.EMPTY);
+        assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+        assertThat(response.divergingEpoch().epoch()).isZero();
+        assertThat(response.divergingEpoch().endOffset()).isEqualTo(1);
+        assertThat(response.records()).isSameAs(MemoryRecords.EMPTY);
     }
 
     @Test
@@ -513,17 +513,17 @@ class FetchHandlerTest {
 
         FakeRequest request = send(fetch(partition, from(partition, 0, 1000)));
 
-        FetchResponseData.PartitionData answer = only(request);
-        assertThat(answer.errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
-        assertThat(answer.currentLeader().leaderId()).isEqualTo(1);
-        assertThat(request.answer(FetchResponse.class).data().nodeEndpoints()).hasSize(1);
+        FetchResponseData.PartitionData response = only(request);
+        assertThat(response.errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(response.currentLeader().leaderId()).isEqualTo(1);
+        assertThat(request.response(FetchResponse.class).data().nodeEndpoints()).hasSize(1);
     }
 
     @Test
     void endsTheWaitWhenThePartitionIsLost() {
         ScriptedPartition partition = partitions.open("a");
         FakeRequest request = send(fetch(partition, from(partition, 0, 1000)));
-        assertThat(request.isAnswered()).isFalse();
+        assertThat(request.hasResponse()).isFalse();
 
         partitions.resign(partition);
 
@@ -541,26 +541,26 @@ class FetchHandlerTest {
                                 second.id().topicPartition(), from(second, 0, 1000)))
                 .metadata(FetchMetadata.INITIAL));
         scheduler.advance(WAIT_MS);
-        int sessionId = opening.answer(FetchResponse.class).sessionId();
+        int sessionId = opening.response(FetchResponse.class).sessionId();
         assertThat(sessionId).isNotZero();
 
         FakeRequest next = send(fetch(1, Map.of()).metadata(new FetchMetadata(sessionId, 1)));
-        assertThat(next.isAnswered()).isFalse();
+        assertThat(next.hasResponse()).isFalse();
         second.add(batch(0, 1)).advance();
 
         assertRecords(only(next), 1);
-        assertThat(next.answer(FetchResponse.class).data().responses().get(0).topicId())
+        assertThat(next.response(FetchResponse.class).data().responses().get(0).topicId())
                 .isEqualTo(second.id().topicId());
         FakeRequest stale = send(fetch(1, Map.of()).metadata(new FetchMetadata(sessionId, 1)));
         scheduler.advance(WAIT_MS);
-        assertThat(stale.answer(FetchResponse.class).error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
+        assertThat(stale.response(FetchResponse.class).error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
     }
 
     @Test
-    void refusesASessionThatItDoesNotKnow() {
+    void rejectsASessionThatItDoesNotKnow() {
         FakeRequest request = send(fetch(1, Map.of()).metadata(new FetchMetadata(1234, 1)));
 
-        assertThat(request.answer(FetchResponse.class).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(request.response(FetchResponse.class).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
     @Test
@@ -568,14 +568,14 @@ class FetchHandlerTest {
         ScriptedPartition partition = partitions.open("a");
         FakeRequest opening = send(fetch(partition, from(partition, 0, 1000)).metadata(FetchMetadata.INITIAL));
         scheduler.advance(WAIT_MS);
-        int sessionId = opening.answer(FetchResponse.class).sessionId();
+        int sessionId = opening.response(FetchResponse.class).sessionId();
         FakeRequest first = send(fetch(1, Map.of()).metadata(new FetchMetadata(sessionId, 1)));
         FakeRequest second = send(fetch(1, Map.of()).metadata(new FetchMetadata(sessionId, 2)));
 
         partition.add(batch(0, 1)).advance();
 
-        assertThat(first.answer(FetchResponse.class).error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
-        assertThat(second.answer(FetchResponse.class).error()).isEqualTo(Errors.NONE);
+        assertThat(first.response(FetchResponse.class).error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
+        assertThat(second.response(FetchResponse.class).error()).isEqualTo(Errors.NONE);
         assertThat(partition.references).hasValue(1);
     }
 

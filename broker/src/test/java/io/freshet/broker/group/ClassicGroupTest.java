@@ -81,7 +81,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aShareGroupThatLooksForItsCoordinatorIsToldToAskAgainOrWhatIsWrong() {
+    void aShareGroupThatLooksForItsCoordinatorRetriesOrLearnsWhatIsWrong() {
         String key = "group:" + Uuid.randomUuid() + ":0";
         FindCoordinatorResponse response =
                 broker.call(new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData()
@@ -102,7 +102,7 @@ class ClassicGroupTest {
         String second = memberId();
 
         FakeRequest firstJoin = broker.send(join(first));
-        JoinGroupResponseData alone = ((JoinGroupResponse) firstJoin.answer().get(20, TimeUnit.SECONDS)).data();
+        JoinGroupResponseData alone = ((JoinGroupResponse) firstJoin.response().get(20, TimeUnit.SECONDS)).data();
         assertThat(alone.errorCode()).isEqualTo(Errors.NONE.code());
         assertThat(sync(alone, Map.of(first, "all")).data().assignment()).isEqualTo(bytes("all"));
 
@@ -110,14 +110,14 @@ class ClassicGroupTest {
         awaitRebalance(first, alone.generationId());
         JoinGroupResponseData asLeader = ((JoinGroupResponse) broker.call(join(first))).data();
         JoinGroupResponseData asMember =
-                ((JoinGroupResponse) secondJoin.answer().get(20, TimeUnit.SECONDS)).data();
+                ((JoinGroupResponse) secondJoin.response().get(20, TimeUnit.SECONDS)).data();
         assertThat(asLeader.members()).hasSize(2);
         assertThat(asMember.generationId()).isEqualTo(asLeader.generationId());
 
         FakeRequest secondSync = broker.send(syncRequest(asMember, Map.of()));
         assertThat(sync(asLeader, Map.of(first, "0", second, "1")).data().assignment())
                 .isEqualTo(bytes("0"));
-        assertThat(((SyncGroupResponse) secondSync.answer().get(20, TimeUnit.SECONDS))
+        assertThat(((SyncGroupResponse) secondSync.response().get(20, TimeUnit.SECONDS))
                         .data()
                         .assignment())
                 .isEqualTo(bytes("1"));
@@ -168,12 +168,12 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aGroupThatIsNotCoordinatedHereIsRefused() {
+    void aGroupThatIsNotCoordinatedHereIsRejected() {
         assertThat(heartbeat("nobody", 1)).isEqualTo(Errors.NOT_COORDINATOR);
     }
 
     @Test
-    void commitsToUnknownTopicsAndPartitionsAreAnsweredOneByOne() {
+    void commitsToUnknownTopicsAndPartitionsAreServedOneByOne() {
         startGroups();
         Uuid id = broker.cluster.createTopic("events", 1);
         OffsetCommitRequestData commit = new OffsetCommitRequestData()
@@ -201,7 +201,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void fetchingOffsetsAnswersEachGroupAndUnknownIdsByThemselves() {
+    void fetchingOffsetsHandlesEachGroupAndUnknownIdsIndividually() {
         startGroups();
         Uuid id = broker.cluster.createTopic("events", 2);
         assertThat(commit("", -1, "events", 1, 11)).isEqualTo(Errors.NONE);

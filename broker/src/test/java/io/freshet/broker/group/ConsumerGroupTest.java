@@ -138,10 +138,15 @@ class ConsumerGroupTest {
         member.heartbeat();
 
         assertThat(delete()).isEqualTo(Errors.NON_EMPTY_GROUP);
-        OffsetDeleteResponse refused = deleteOffsets("payments", "gone");
-        assertThat(refused.data().topics().find("payments").partitions().find(0).errorCode())
+        OffsetDeleteResponse rejected = deleteOffsets("payments", "gone");
+        assertThat(rejected.data()
+                        .topics()
+                        .find("payments")
+                        .partitions()
+                        .find(0)
+                        .errorCode())
                 .isEqualTo(Errors.GROUP_SUBSCRIBED_TO_TOPIC.code());
-        assertThat(refused.data().topics().find("gone").partitions().find(0).errorCode())
+        assertThat(rejected.data().topics().find("gone").partitions().find(0).errorCode())
                 .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
 
         member.leave();
@@ -150,7 +155,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void describingAnUnknownClassicGroupSaysThatItIsDead() {
+    void describingAnUnknownClassicGroupReportsThatItIsDead() {
         DescribeGroupsResponse response = broker.call(
                 new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(List.of("nobody")))
                         .build((short) 6));
@@ -162,7 +167,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void anInvalidHeartbeatIsRefused() {
+    void anInvalidHeartbeatIsRejected() {
         ConsumerGroupHeartbeatResponse response =
                 broker.call(new ConsumerGroupHeartbeatRequest.Builder(new ConsumerGroupHeartbeatRequestData()
                                 .setGroupId("")
@@ -209,12 +214,12 @@ class ConsumerGroupTest {
         }
 
         Set<Integer> heartbeat() {
-            ConsumerGroupHeartbeatResponseData answer = send(epoch);
-            assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-            epoch = answer.memberEpoch();
-            if (answer.assignment() != null) {
+            ConsumerGroupHeartbeatResponseData response = send(epoch);
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
+            epoch = response.memberEpoch();
+            if (response.assignment() != null) {
                 Set<Integer> assigned = new HashSet<>();
-                answer.assignment().topicPartitions().forEach(part -> assigned.addAll(part.partitions()));
+                response.assignment().topicPartitions().forEach(part -> assigned.addAll(part.partitions()));
                 owned = assigned;
             }
             return owned;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.RestrictedKeyFeature;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.MemoryPartitionLogs;
 import io.freshet.protocol.Caller;
@@ -50,9 +50,9 @@ class StreamsGroupTest {
     private static final String SOURCE = "words";
     private static final String CHANGELOG = "counting-store-changelog";
 
-    private final DeniedCreation rights = new DeniedCreation();
+    private final DeniedCreation permissions = new DeniedCreation();
     private final ControlFixture broker = new ControlFixture(
-            Map.of("group.streams.initial.rebalance.delay.ms", "0"), new MemoryPartitionLogs(), null, rights);
+            Map.of("group.streams.initial.rebalance.delay.ms", "0"), new MemoryPartitionLogs(), null, permissions);
     private final String member = Uuid.randomUuid().toString();
 
     @BeforeEach
@@ -84,9 +84,9 @@ class StreamsGroupTest {
                 .as("as many as the source has")
                 .hasSize(3);
         await().atMost(Duration.ofSeconds(20)).until(() -> {
-            var answer = beat(joined.memberEpoch());
-            return answer.activeTasks() != null
-                    && answer.activeTasks().stream()
+            var response = beat(joined.memberEpoch());
+            return response.activeTasks() != null
+                    && response.activeTasks().stream()
                                     .mapToInt(task -> task.partitions().size())
                                     .sum()
                             == 3;
@@ -104,7 +104,7 @@ class StreamsGroupTest {
     }
 
     @Test
-    void aMemberIsToldWhyATopicCannotBeCreated() {
+    void aMemberLearnsWhyATopicCannotBeCreated() {
         broker.cluster.createTopic(SOURCE, 1);
         broker.cluster.failure = Errors.POLICY_VIOLATION.exception("no more topics");
         int epoch = join(SOURCE).memberEpoch();
@@ -119,7 +119,7 @@ class StreamsGroupTest {
     @Test
     void aTopologyCannotSetARestrictedKeyWithoutCreateOnTheCluster() {
         broker.cluster.createTopic(SOURCE, 1);
-        rights.isDenied = true;
+        permissions.isDenied = true;
         KeyValue name = new KeyValue().setKey(RestrictedKeyFeature.KEY).setValue("payments");
         int epoch = join(SOURCE, List.of(name)).memberEpoch();
 
@@ -131,7 +131,7 @@ class StreamsGroupTest {
     }
 
     /** Allows everything, optionally except {@code Create} on the cluster. */
-    private static final class DeniedCreation implements Rights {
+    private static final class DeniedCreation implements Permissions {
         volatile boolean isDenied;
 
         @Override
@@ -156,7 +156,7 @@ class StreamsGroupTest {
     }
 
     @Test
-    void internalAndImpossibleTopicsAreRefused() {
+    void internalAndImpossibleTopicsAreRejected() {
         assertThat(Errors.forCode(join("__consumer_offsets").errorCode())).isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY);
         assertThat(Errors.forCode(join("a/b").errorCode())).isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY);
     }
@@ -172,14 +172,14 @@ class StreamsGroupTest {
 
     @Test
     void withoutAPluginNoDescriptionOfATopologyIsTaken() {
-        StreamsGroupTopologyDescriptionUpdateResponse answer =
+        StreamsGroupTopologyDescriptionUpdateResponse response =
                 broker.call(new StreamsGroupTopologyDescriptionUpdateRequest.Builder(
                                 new StreamsGroupTopologyDescriptionUpdateRequestData()
                                         .setGroupId(GROUP)
                                         .setMemberId(member))
                         .build((short) 0));
 
-        assertThat(Errors.forCode(answer.data().errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(Errors.forCode(response.data().errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
     }
 
     private StreamsGroupHeartbeatResponseData join(String source) {
@@ -207,18 +207,18 @@ class StreamsGroupTest {
     }
 
     private StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData data) {
-        StreamsGroupHeartbeatResponse answer = broker.call(
+        StreamsGroupHeartbeatResponse response = broker.call(
                 new StreamsGroupHeartbeatRequest.Builder(data.setGroupId(GROUP).setMemberId(member)).build((short) 1));
-        return answer.data();
+        return response.data();
     }
 
     private DescribedGroup describe() {
-        StreamsGroupDescribeResponse answer =
+        StreamsGroupDescribeResponse response =
                 broker.call(new StreamsGroupDescribeRequest.Builder(new StreamsGroupDescribeRequestData()
                                 .setGroupIds(List.of(GROUP))
                                 .setIncludeAuthorizedOperations(true))
                         .build((short) 1));
-        return answer.data().groups().get(0);
+        return response.data().groups().get(0);
     }
 
     private ListGroupsResponse list() {
@@ -226,9 +226,9 @@ class StreamsGroupTest {
     }
 
     private Errors delete() {
-        DeleteGroupsResponse answer = broker.call(
+        DeleteGroupsResponse response = broker.call(
                 new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)))
                         .build((short) 2));
-        return Errors.forCode(answer.data().results().find(GROUP).errorCode());
+        return Errors.forCode(response.data().results().find(GROUP).errorCode());
     }
 }

@@ -14,7 +14,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.ClusterController.PartitionHandOver;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,14 +52,14 @@ class HandOversTest {
     private final Deque<CompletableFuture<Void>> uploads = new ArrayDeque<>();
     private final Deque<Command> commands = new ArrayDeque<>();
     private final List<Boolean> moving = new ArrayList<>();
-    private List<MoveWish> wishes = List.of();
-    private long wishesVersion;
+    private List<PendingReassignment> pendingReassignments = List.of();
+    private long reassignmentsVersion;
     private long nowNs;
     private MetadataImage image = MetadataImage.EMPTY;
     private boolean isOpen = true;
     private final HandOvers handOvers = new HandOvers(parts());
 
-    private record Command(List<PartitionHandOver> asked, CompletableFuture<List<Boolean>> answer) {}
+    private record Command(List<PartitionHandOver> requested, CompletableFuture<List<Boolean>> response) {}
 
     HandOversTest() {
         replay(
@@ -83,8 +83,8 @@ class HandOversTest {
         all.addListener(moving::add);
         return new HandOverParts(
                 new Ownership(SELF, 1),
-                () -> wishes,
-                () -> wishesVersion,
+                () -> pendingReassignments,
+                () -> reassignmentsVersion,
                 () -> image,
                 id -> isOpen && id.equals(new TopicPartition("t", 0)) ? Optional.of(partition) : Optional.empty(),
                 () -> {
@@ -92,10 +92,10 @@ class HandOversTest {
                     uploads.add(upload);
                     return upload;
                 },
-                asked -> {
-                    Command command = new Command(asked, new CompletableFuture<>());
+                requested -> {
+                    Command command = new Command(requested, new CompletableFuture<>());
                     commands.add(command);
-                    return command.answer;
+                    return command.response;
                 },
                 all,
                 new Clock() {
@@ -128,13 +128,13 @@ class HandOversTest {
         assertThat(moving.get(moving.size() - 1)).as("requests wait").isFalse();
     }
 
-    private void wish() {
-        wishes = List.of(new MoveWish(TOPIC, 0, TARGET));
-        wishesVersion++;
-        tell();
+    private void reassign() {
+        pendingReassignments = List.of(new PendingReassignment(TOPIC, 0, TARGET));
+        reassignmentsVersion++;
+        report();
     }
 
-    private void tell() {
+    private void report() {
         handOvers.onChange(new MetadataDelta.Builder().setImage(image).build(), image);
     }
 
@@ -164,7 +164,7 @@ class HandOversTest {
                 .setLeader(leader));
     }
 
-    private void requireRefused() {
+    private void requireRejected() {
         assertThatThrownBy(this::append).isInstanceOf(NotLeaderOrFollowerException.class);
         assertThat(stream.waiting()).isZero();
     }
@@ -177,7 +177,7 @@ class HandOversTest {
 
     /** Up to the command, which is sent for a partition with nothing left to upload. */
     private Command command() {
-        wish();
+        reassign();
         assertThat(commands).hasSize(1);
         return commands.remove();
     }
@@ -185,7 +185,7 @@ class HandOversTest {
     @Test
     void uploadsWhileAppendsGoOnThenStopsAndUploadsTheRest() {
         append();
-        wish();
+        reassign();
         CompletableFuture<Long> during = append();
         stream.durable(1);
         uploaded();
@@ -197,18 +197,18 @@ class HandOversTest {
         assertThat(during).as("what was taken before the stop is acknowledged").isCompleted();
         uploaded();
         Command command = commands.remove();
-        assertThat(command.asked).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, TARGET));
-        requireRefused();
+        assertThat(command.requested).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, TARGET));
+        requireRejected();
         movedInImage(TARGET);
-        command.answer.complete(List.of(true));
-        requireRefused();
+        command.response.complete(List.of(true));
+        requireRejected();
         assertThat(partition.isParked()).as("requests wait for it").isFalse();
     }
 
     @Test
     void whatIsNotAcknowledgedIsNotGivenAway() {
         append();
-        wish();
+        reassign();
         uploads.remove().complete(null);
         uploads.remove().complete(null); // a round that could not take the stream
         advance(100);
@@ -216,15 +216,15 @@ class HandOversTest {
         assertThat(commands).isEmpty();
         stream.durable(1);
         uploaded();
-        assertThat(commands.remove().answer.complete(List.of(true))).isTrue();
+        assertThat(commands.remove().response.complete(List.of(true))).isTrue();
     }
 
     @Test
-    void aWishThatIsDroppedLeavesThePartition() {
+    void aReassignmentThatIsDroppedLeavesThePartition() {
         append();
         stream.durable(1);
-        wish();
-        wishes = List.of();
+        reassign();
+        pendingReassignments = List.of();
         uploaded();
         assertThat(commands).isEmpty();
         requireServing();
@@ -234,7 +234,7 @@ class HandOversTest {
     void aTargetThatIsFencedMeanwhileGetsNothing() {
         append();
         stream.durable(1);
-        wish();
+        reassign();
         replay(new BrokerRegistrationChangeRecord()
                 .setBrokerId(TARGET)
                 .setBrokerEpoch(2)
@@ -248,14 +248,14 @@ class HandOversTest {
                 .setFenced((byte) -1));
         stream.uploaded();
         advance(2_000);
-        assertThat(commands.remove().answer.complete(List.of(true))).isTrue();
+        assertThat(commands.remove().response.complete(List.of(true))).isTrue();
     }
 
     @Test
     void aLeaderEpochThatIsOverIsNotNamed() {
         append();
         stream.durable(1);
-        wish();
+        reassign();
         movedInImage(SELF);
         uploaded();
         assertThat(commands).isEmpty();
@@ -265,7 +265,7 @@ class HandOversTest {
     void aTopicThatIsDeletedInTheMiddleEndsTheRound() {
         append();
         stream.durable(1);
-        wish();
+        reassign();
         replay(new RemoveTopicRecord().setTopicId(TOPIC));
         isOpen = false;
         partition.close(true);
@@ -277,7 +277,7 @@ class HandOversTest {
     @Test
     void aStreamWhoseWalFailsIsNotGivenAway() {
         append();
-        wish();
+        reassign();
         uploads.remove().complete(null);
         stream.fail();
         stream.uploaded();
@@ -287,37 +287,37 @@ class HandOversTest {
     }
 
     @Test
-    void whatTheControllerRefusesGoesOn() {
-        command().answer.complete(List.of(false));
+    void whatTheControllerRejectsGoesOn() {
+        command().response.complete(List.of(false));
         requireServing();
     }
 
     @Test
     void aCommandThatWasCertainlyNotDoneIsRepeatedLater() {
-        command().answer.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no leader"));
+        command().response.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no leader"));
         requireServing();
         stream.uploaded();
         advance(400);
         assertThat(commands).as("before the pause is over").isEmpty();
         advance(400);
-        assertThat(commands.remove().answer.complete(List.of(true))).isTrue();
+        assertThat(commands.remove().response.complete(List.of(true))).isTrue();
     }
 
     @Test
-    void afterAnUnknownOutcomeThePartitionIsTakenAnewBeforeAnythingIsAcknowledged() {
-        command().answer.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost"));
-        requireRefused();
+    void afterAnUnknownOutcomeThePartitionIsTakenAgainBeforeAnythingIsAcknowledged() {
+        command().response.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost"));
+        requireRejected();
         Command back = commands.remove();
-        assertThat(back.asked).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, SELF));
-        back.answer.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "lost again"));
-        requireRefused();
+        assertThat(back.requested).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, SELF));
+        back.response.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "lost again"));
+        requireRejected();
         advance(100);
         Command again = commands.remove();
-        assertThat(again.asked).isEqualTo(back.asked);
+        assertThat(again.requested).isEqualTo(back.requested);
         movedInImage(SELF);
-        again.answer.complete(List.of(true));
+        again.response.complete(List.of(true));
         advance(100);
-        requireRefused(); // this opening is over: the metadata's listener opens it under the new epoch
+        requireRejected(); // this opening is over: the metadata's listener opens it under the new epoch
         assertThat(commands).isEmpty();
     }
 
@@ -325,41 +325,41 @@ class HandOversTest {
     void anUnknownOutcomeThatTurnsOutAsDoneIsDone() {
         Command command = command();
         movedInImage(TARGET);
-        command.answer.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost"));
+        command.response.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost"));
         assertThat(commands).isEmpty();
-        requireRefused();
+        requireRejected();
     }
 
     @Test
-    void aCommandWithoutAnAnswerCountsAsLost() {
+    void aCommandWithoutAResponseCountsAsLost() {
         Command command = command();
         advance(HandOverRound.PARK_MS + 10);
         assertThat(partition.isParked()).as("requests are kept for longer").isFalse();
-        requireRefused();
+        requireRejected();
         advance(HandOverRound.COMMAND_MS);
         Command back = commands.remove();
-        assertThat(back.asked).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, SELF));
-        command.answer.complete(List.of(false)); // too late to be believed
-        requireRefused();
+        assertThat(back.requested).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, SELF));
+        command.response.complete(List.of(false)); // too late to be believed
+        requireRejected();
         movedInImage(TARGET);
-        back.answer.complete(List.of(false));
+        back.response.complete(List.of(false));
         advance(100);
         assertThat(commands).isEmpty();
-        requireRefused();
+        requireRejected();
     }
 
     @Test
     void aBrokerThatIsFencedAcknowledgesNothingMore() {
-        command().answer.completeExceptionally(new FreshetException(ErrorKind.FENCED, "the session is over"));
-        requireRefused();
+        command().response.completeExceptionally(new FreshetException(ErrorKind.FENCED, "the session is over"));
+        requireRejected();
         advance(5_000);
-        requireRefused();
+        requireRejected();
     }
 
     @Test
     void aSlowStoreKeepsAppendsWaitingForABoundedTimeOnly() {
         append();
-        wish();
+        reassign();
         append();
         stream.durable(1);
         uploaded();
@@ -372,14 +372,14 @@ class HandOversTest {
         advance(1_000);
         assertThat(uploads).as("a new round").hasSize(1);
         uploaded();
-        assertThat(commands.remove().answer.complete(List.of(true))).isTrue();
+        assertThat(commands.remove().response.complete(List.of(true))).isTrue();
     }
 
     @Test
     void anUploadThatFailsLeavesThePartition() {
         append();
         stream.durable(1);
-        wish();
+        reassign();
         uploads.remove().completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no store"));
         assertThat(commands).isEmpty();
         requireServing();

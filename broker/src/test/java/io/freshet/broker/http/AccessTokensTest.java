@@ -3,10 +3,10 @@ package io.freshet.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.authentication.PasswordLogins.Account;
+import io.freshet.broker.authentication.PasswordAuthenticator.Account;
 import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.http.AccessToken.Claims;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class AccessTokensTest implements Clock {
 
     private final Map<Integer, AccessTokens> brokers = new HashMap<>();
     private final Map<Integer, byte[]> credentials = new HashMap<>();
-    private final List<Question> questions = new ArrayList<>();
+    private final List<PeerRequest> requests = new ArrayList<>();
     private long nowMs = 1_000_000;
 
     @Override
@@ -43,11 +43,11 @@ class AccessTokensTest implements Clock {
     private AccessTokens start(int id, String secret) {
         credentials.put(id, STORED);
         AccessTokens.Cluster cluster =
-                new AccessTokens.Cluster(id, account -> Optional.ofNullable(credentials.get(id)), (other, question) -> {
-                    questions.add(question);
+                new AccessTokens.Cluster(id, account -> Optional.ofNullable(credentials.get(id)), (other, request) -> {
+                    requests.add(request);
                     return brokers.containsKey(other)
                             ? CompletableFuture.completedFuture(
-                                    brokers.get(other).confirm(question))
+                                    brokers.get(other).confirm(request))
                             : new CompletableFuture<>();
                 });
         AccessTokens tokens = new AccessTokens(
@@ -77,7 +77,7 @@ class AccessTokensTest implements Clock {
         assertThat(accepts(second, token)).isFalse();
         credentials.remove(2);
         assertThat(accepts(second, token)).isFalse();
-        assertThat(questions).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
@@ -92,7 +92,7 @@ class AccessTokensTest implements Clock {
         AccessTokens second = start(2, "");
 
         assertThat(accepts(second, token)).isTrue();
-        assertThat(questions.toString()).doesNotContain(token.signature());
+        assertThat(requests.toString()).doesNotContain(token.signature());
         assertThat(accepts(second, new AccessToken(token.claims(), token.encodedClaims(), "")))
                 .isFalse();
         credentials.put(2, new byte[] {9});
@@ -123,7 +123,7 @@ class AccessTokensTest implements Clock {
         assertThat(accepts(second, forged)).isFalse();
         credentials.put(2, new byte[] {9});
         assertThat(accepts(second, forged)).isFalse();
-        assertThat(questions).hasSize(2).containsOnly(questions.get(0));
+        assertThat(requests).hasSize(2).containsOnly(requests.get(0));
     }
 
     @Test

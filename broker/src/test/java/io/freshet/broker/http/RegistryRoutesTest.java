@@ -41,7 +41,8 @@ class RegistryRoutesTest {
         RegistryRoutes registry = new RegistryRoutes(true);
         try (Threads.SchedulerThread scheduler = Threads.scheduler("test");
                 HttpGate gate = new HttpGate(
-                        HttpLogin.AUTO, new HttpGate.Parts(1, Clock.system(), scheduler, Randomness.secure(), null))) {
+                        HttpAuthenticationMode.AUTO,
+                        new HttpGate.Parts(1, Clock.system(), scheduler, Randomness.secure(), null))) {
             HttpRoutes routes = HttpRoutes.create(gate, () -> false);
             registry.addTo(routes);
             try (ConsoleServer shared = ConsoleServer.start(ANY_PORT, HEALTHY, routes.router());

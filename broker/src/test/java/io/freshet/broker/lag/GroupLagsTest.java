@@ -156,7 +156,7 @@ class GroupLagsTest {
     }
 
     private PartitionLag lag() {
-        List<GroupLag> groups = lags.ask().orTimeout(20, TimeUnit.SECONDS).join();
+        List<GroupLag> groups = lags.query().orTimeout(20, TimeUnit.SECONDS).join();
         assertThat(groups).hasSize(1);
         GroupLag group = groups.get(0);
         assertThat(group.group()).isEqualTo("readers");

@@ -139,7 +139,7 @@ class LoadAveragesTest {
     }
 
     @Test
-    void aPartitionThatWasAwayBeginsAnew() {
+    void aPartitionThatWasAwayRestarts() {
         partition(0);
         after(5);
         open.get(0).load().produced(5_000);

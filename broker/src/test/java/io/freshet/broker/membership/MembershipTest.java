@@ -8,7 +8,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 
 class MembershipTest {
     private static final long SESSION_MS = 3000;
-    private static final HeartbeatAnswer SERVING = new HeartbeatAnswer(false, false, false, SESSION_MS);
-    private static final HeartbeatAnswer STARTING = new HeartbeatAnswer(true, false, false, SESSION_MS);
+    private static final HeartbeatResponse SERVING = new HeartbeatResponse(false, false, false, SESSION_MS);
+    private static final HeartbeatResponse STARTING = new HeartbeatResponse(true, false, false, SESSION_MS);
     private static final FreshetException NO_LEADER = new FreshetException(ErrorKind.UNAVAILABLE, "no leader");
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final SetClock clock = new SetClock();
     private final List<BrokerHeartbeat> sent = new ArrayList<>();
-    private final List<CompletableFuture<HeartbeatAnswer>> answers = new ArrayList<>();
+    private final List<CompletableFuture<HeartbeatResponse>> responses = new ArrayList<>();
     private final Membership membership = new Membership(
             new MembershipConfig(7, 500, 1000), this::send, () -> 42, clock, scheduler, new SimpleMeterRegistry());
 
@@ -44,11 +44,11 @@ class MembershipTest {
         }
     }
 
-    private CompletableFuture<HeartbeatAnswer> send(BrokerHeartbeat heartbeat) {
+    private CompletableFuture<HeartbeatResponse> send(BrokerHeartbeat heartbeat) {
         sent.add(heartbeat);
-        CompletableFuture<HeartbeatAnswer> answer = new CompletableFuture<>();
-        answers.add(answer);
-        return answer;
+        CompletableFuture<HeartbeatResponse> response = new CompletableFuture<>();
+        responses.add(response);
+        return response;
     }
 
     /** Time passes for the process, and its scheduler runs. */
@@ -64,29 +64,29 @@ class MembershipTest {
         clock.nowNs += TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
-    private void answerLast(HeartbeatAnswer answer) {
-        answers.get(answers.size() - 1).complete(answer);
+    private void respondToLast(HeartbeatResponse response) {
+        responses.get(responses.size() - 1).complete(response);
     }
 
     private void serve() {
         membership.start(11);
         CompletableFuture<Void> ready = membership.ready();
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(ready).isCompleted();
         assertThat(membership.lease().isHeld()).isTrue();
     }
 
     @Test
-    void isReadyWithTheFirstAnswerAndWaitsForNoInterval() {
+    void isReadyWithTheFirstResponseAndWaitsForNoInterval() {
         membership.start(11);
         scheduler.advance(0);
         assertThat(sent).containsExactly(new BrokerHeartbeat(7, 11, 42, false, false));
-        answerLast(STARTING);
+        respondToLast(STARTING);
         assertThat(membership.lease().isHeld()).isFalse();
         CompletableFuture<Void> ready = membership.ready();
         assertThat(sent).hasSize(2).last().isEqualTo(new BrokerHeartbeat(7, 11, 42, true, false));
         assertThat(ready).isNotDone();
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(ready).isCompleted();
         assertThat(membership.lease().isHeld()).isTrue();
     }
@@ -96,7 +96,7 @@ class MembershipTest {
         membership.start(11);
         membership.ready();
         sleep(800);
-        answerLast(SERVING);
+        respondToLast(SERVING);
         sleep(1699);
         assertThat(membership.lease().isHeld()).isTrue();
         sleep(1);
@@ -104,11 +104,11 @@ class MembershipTest {
     }
 
     @Test
-    void eachAnswerProlongs() {
+    void eachResponseExtendsTheLease() {
         serve();
         for (int i = 0; i < 20; i++) {
             pass(500);
-            answerLast(SERVING);
+            respondToLast(SERVING);
             assertThat(membership.lease().isHeld()).isTrue();
         }
         assertThat(sent).hasSizeBetween(20, 22);
@@ -121,32 +121,32 @@ class MembershipTest {
         assertThat(membership.lease().isHeld()).isFalse();
         pass(500);
         assertThat(membership.lease().isHeld()).isFalse();
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(membership.lease().isHeld()).isTrue();
     }
 
     @Test
-    void anAnswerThatSleptWithTheProcessIsWorthNothing() {
+    void aResponseThatSleptWithTheProcessIsWorthNothing() {
         serve();
         pass(500);
         sleep(10_000);
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(membership.lease().isHeld()).isFalse();
     }
 
     @Test
-    void goesOnWhenTheControllerIsGoneForAWhileOrDoesNotAnswer() {
+    void goesOnWhenTheControllerIsGoneForAWhileOrDoesNotRespond() {
         serve();
         for (int i = 0; i < 8; i++) {
             pass(500);
-            answers.get(answers.size() - 1).completeExceptionally(NO_LEADER);
+            responses.get(responses.size() - 1).completeExceptionally(NO_LEADER);
         }
         assertThat(membership.lease().isHeld()).isFalse();
         int before = sent.size();
         pass(5000);
         assertThat(sent.size() - before).as("sent though none was answered").isBetween(4, 6);
         assertThat(membership.over()).isNotDone();
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(membership.lease().isHeld()).isTrue();
     }
 
@@ -154,7 +154,7 @@ class MembershipTest {
     void aSessionThatIsOverEndsTheLeaseAtOnceAndAllowsToRejoin() {
         serve();
         pass(500);
-        answerLast(new HeartbeatAnswer(true, false, true, SESSION_MS));
+        respondToLast(new HeartbeatResponse(true, false, true, SESSION_MS));
         assertThat(membership.lease().isHeld()).isFalse();
         assertThat(membership.over()).isCompletedWithValueMatching(Membership.Over::mayRejoin);
         int before = sent.size();
@@ -166,7 +166,8 @@ class MembershipTest {
     void aNewerProcessOfTheSameIdEndsThisOne() {
         serve();
         pass(500);
-        answers.get(answers.size() - 1)
+        responses
+                .get(responses.size() - 1)
                 .completeExceptionally(new FreshetException(ErrorKind.FENCED, "a newer process has registered"));
         assertThat(membership.lease().isHeld()).isFalse();
         assertThat(membership.over()).isCompletedWithValueMatching(over -> !over.mayRejoin());
@@ -177,10 +178,10 @@ class MembershipTest {
         serve();
         CompletableFuture<Void> relieved = membership.leave();
         assertThat(sent).last().isEqualTo(new BrokerHeartbeat(7, 11, 42, true, true));
-        answerLast(SERVING);
+        respondToLast(SERVING);
         assertThat(relieved).isNotDone();
         pass(500);
-        answerLast(new HeartbeatAnswer(false, true, false, SESSION_MS));
+        respondToLast(new HeartbeatResponse(false, true, false, SESSION_MS));
         assertThat(relieved).isCompleted();
         membership.close();
         assertThat(membership.lease().isHeld()).isFalse();
@@ -193,11 +194,11 @@ class MembershipTest {
         membership.lease().whenConfirmed(() -> ran.add("canceled")).cancel();
         membership.start(1);
         pass(100);
-        answers.get(0).complete(STARTING);
+        responses.get(0).complete(STARTING);
         assertThat(ran).isEmpty();
 
         pass(500);
-        answers.get(1).complete(SERVING);
+        responses.get(1).complete(SERVING);
         assertThat(ran).containsExactly("waiting");
         membership.lease().whenConfirmed(() -> ran.add("immediate"));
 

@@ -4,7 +4,7 @@ package io.freshet.broker.offsets;
 import static io.freshet.broker.fake.ScriptedPartitions.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.fake.ScriptedPartitions;
@@ -27,7 +27,7 @@ class ListOffsetsHandlerTest {
     private static final short NEWEST = 11;
 
     private final ScriptedPartitions partitions = new ScriptedPartitions();
-    private final ListOffsetsHandler handler = new ListOffsetsHandler(partitions.led(), Rights.ALL);
+    private final ListOffsetsHandler handler = new ListOffsetsHandler(partitions.led(), Permissions.ALL);
     private final ScriptedPartition partition = partitions.open("a");
 
     @AfterEach
@@ -42,7 +42,7 @@ class ListOffsetsHandlerTest {
                 .setCurrentLeaderEpoch(-1);
     }
 
-    private List<ListOffsetsPartitionResponse> ask(
+    private List<ListOffsetsPartitionResponse> query(
             short version, IsolationLevel isolation, String topic, ListOffsetsPartition... wanted) {
         ListOffsetsRequestData body = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
@@ -54,17 +54,17 @@ class ListOffsetsHandlerTest {
                                 .buffer()),
                 version));
         handler.handle(request);
-        return request.answer(ListOffsetsResponse.class).topics().get(0).partitions();
+        return request.response(ListOffsetsResponse.class).topics().get(0).partitions();
     }
 
-    private ListOffsetsPartitionResponse ask(long time) {
-        return ask(NEWEST, IsolationLevel.READ_UNCOMMITTED, "a", at(time)).get(0);
+    private ListOffsetsPartitionResponse query(long time) {
+        return query(NEWEST, IsolationLevel.READ_UNCOMMITTED, "a", at(time)).get(0);
     }
 
     private void assertFound(long time, long offset, long timestampMs, int epoch) {
-        ListOffsetsPartitionResponse answer = ask(time);
-        assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-        assertThat(List.of(answer.offset(), answer.timestamp(), (long) answer.leaderEpoch()))
+        ListOffsetsPartitionResponse response = query(time);
+        assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+        assertThat(List.of(response.offset(), response.timestamp(), (long) response.leaderEpoch()))
                 .as("answer for time %s", time)
                 .isEqualTo(List.of(offset, timestampMs, (long) epoch));
         assertThat(partition.references).hasValue(0);
@@ -105,7 +105,7 @@ class ListOffsetsHandlerTest {
     }
 
     @Test
-    void answersTheSpecialTimes() {
+    void returnsTheSpecialTimes() {
         partition.leaderEpoch = 2;
         partition.epochStarts.put(2, 4L);
         partition.add(batch(0, 10, 99)).add(batch(2, 30, 99)).advance();
@@ -120,7 +120,7 @@ class ListOffsetsHandlerTest {
     }
 
     @Test
-    void answersAnEmptyPartition() {
+    void respondsToAnEmptyPartition() {
         assertFound(ListOffsetsRequest.EARLIEST_TIMESTAMP, 0, -1, 0);
         assertFound(ListOffsetsRequest.LATEST_TIMESTAMP, 0, -1, 0);
         assertFound(ListOffsetsRequest.MAX_TIMESTAMP, -1, -1, -1);
@@ -128,25 +128,25 @@ class ListOffsetsHandlerTest {
     }
 
     @Test
-    void tellsAReaderOnlyOfWhatItMayRead() {
+    void notifiesAReaderOnlyOfWhatItMayRead() {
         partition.add(batch(0, 10)).add(batch(1, 20)).advance();
         partition.lastStableOffset = 1;
         partition.add(batch(2, 30));
 
         assertFound(ListOffsetsRequest.LATEST_TIMESTAMP, 2, -1, 0);
         assertFound(30, -1, -1, -1);
-        ListOffsetsPartitionResponse committed = ask(
+        ListOffsetsPartitionResponse committed = query(
                         NEWEST, IsolationLevel.READ_COMMITTED, "a", at(ListOffsetsRequest.LATEST_TIMESTAMP))
                 .get(0);
         assertThat(committed.offset()).isEqualTo(1);
-        assertThat(ask(NEWEST, IsolationLevel.READ_COMMITTED, "a", at(15))
+        assertThat(query(NEWEST, IsolationLevel.READ_COMMITTED, "a", at(15))
                         .get(0)
                         .offset())
                 .isEqualTo(-1);
     }
 
     @Test
-    void refusesWhatItMust() {
+    void rejectsWhatItMust() {
         partition.leaderEpoch = 5;
         assertThat(errorsOf(NEWEST, "a", at(-1), at(-2))).containsOnly(Errors.INVALID_REQUEST);
         assertThat(errorsOf((short) 6, "a", at(-3))).containsExactly(Errors.UNSUPPORTED_VERSION);
@@ -163,16 +163,16 @@ class ListOffsetsHandlerTest {
     }
 
     private List<Errors> errorsOf(short version, String topic, ListOffsetsPartition... wanted) {
-        return ask(version, IsolationLevel.READ_UNCOMMITTED, topic, wanted).stream()
-                .map(answer -> Errors.forCode(answer.errorCode()))
+        return query(version, IsolationLevel.READ_UNCOMMITTED, topic, wanted).stream()
+                .map(response -> Errors.forCode(response.errorCode()))
                 .toList();
     }
 
     @Test
-    void answersEveryVersion() {
+    void respondsToEveryVersion() {
         partition.add(batch(0, 10)).advance();
         for (short version = 1; version <= NEWEST; version++) {
-            assertThat(ask(version, IsolationLevel.READ_UNCOMMITTED, "a", at(-1))
+            assertThat(query(version, IsolationLevel.READ_UNCOMMITTED, "a", at(-1))
                             .get(0)
                             .offset())
                     .isEqualTo(1);

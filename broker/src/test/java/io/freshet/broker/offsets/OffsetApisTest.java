@@ -4,7 +4,7 @@ package io.freshet.broker.offsets;
 import static io.freshet.broker.fake.ScriptedPartitions.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedPartition;
@@ -46,7 +46,7 @@ class OffsetApisTest {
     private final Map<String, String> config = new HashMap<>();
     private CompletableFuture<Void> mirrored = CompletableFuture.completedFuture(null);
     private final DeleteRecordsHandler deleteRecords = new DeleteRecordsHandler(
-            partitions.led(), topic -> new LogConfig(config), () -> mirrored, scheduler, Rights.ALL);
+            partitions.led(), topic -> new LogConfig(config), () -> mirrored, scheduler, Permissions.ALL);
     private final ScriptedPartition partition = partitions.open("a");
 
     @AfterEach
@@ -72,7 +72,7 @@ class OffsetApisTest {
     }
 
     private static DeleteRecordsPartitionResult result(FakeRequest request, String topic) {
-        return request.answer(DeleteRecordsResponse.class)
+        return request.response(DeleteRecordsResponse.class)
                 .data()
                 .topics()
                 .find(topic)
@@ -107,7 +107,7 @@ class OffsetApisTest {
     }
 
     @Test
-    void refusesToDeleteRecords() {
+    void rejectsDeleteRecords() {
         partition.add(batch(0, 1)).advance();
 
         assertThat(deleteError("a", 2)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
@@ -131,7 +131,7 @@ class OffsetApisTest {
 
         FakeRequest inTime = delete("a", 1);
         FakeRequest late = delete("a", 1);
-        assertThat(inTime.isAnswered()).isFalse();
+        assertThat(inTime.hasResponse()).isFalse();
         scheduler.advance(TIMEOUT_MS);
 
         assertThat(result(late, "a").errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
@@ -149,8 +149,8 @@ class OffsetApisTest {
         FakeRequest first = delete("a", 1);
         FakeRequest retry = delete("a", 1);
         assertThat(partition.trims).containsExactly(1L);
-        assertThat(first.isAnswered()).isFalse();
-        assertThat(retry.isAnswered()).isFalse();
+        assertThat(first.hasResponse()).isFalse();
+        assertThat(retry.hasResponse()).isFalse();
         mirrored.complete(null);
         assertThat(result(first, "a").lowWatermark()).isEqualTo(1);
         assertThat(result(retry, "a").lowWatermark()).isEqualTo(1);
@@ -166,7 +166,7 @@ class OffsetApisTest {
             partition.trimResult = new CompletableFuture<>();
             FakeRequest request = delete("a", 1, timeoutMs);
             scheduler.advance(1000);
-            assertThat(request.isAnswered()).isFalse();
+            assertThat(request.hasResponse()).isFalse();
             partition.trimResult.complete(null);
             assertThat(result(request, "a").errorCode()).isZero();
             partition.logStartOffset = 0;
@@ -183,8 +183,8 @@ class OffsetApisTest {
                                 .setCurrentLeaderEpoch(currentLeaderEpoch)
                                 .setLeaderEpoch(epoch))));
         FakeRequest request = new FakeRequest(new OffsetsForLeaderEpochRequest(body, version));
-        new OffsetForLeaderEpochHandler(partitions.led(), Rights.ALL).handle(request);
-        return request.answer(OffsetsForLeaderEpochResponse.class)
+        new OffsetForLeaderEpochHandler(partitions.led(), Permissions.ALL).handle(request);
+        return request.response(OffsetsForLeaderEpochResponse.class)
                 .data()
                 .topics()
                 .find(topic)
@@ -193,7 +193,7 @@ class OffsetApisTest {
     }
 
     @Test
-    void tellsWhereAnEpochEnded() {
+    void reportsWhereAnEpochEnded() {
         partition.leaderEpoch = 4;
         partition.epochStarts.put(4, 2L);
         partition.add(batch(0, 1, 1, 1)).advance();
@@ -217,8 +217,8 @@ class OffsetApisTest {
         DescribeProducersRequestData body = new DescribeProducersRequestData();
         body.topics().add(new TopicRequest().setName(topic).setPartitionIndexes(List.of(0)));
         FakeRequest request = new FakeRequest(new DescribeProducersRequest.Builder(body).build((short) 0));
-        new DescribeProducersHandler(partitions.led(), Rights.ALL).handle(request);
-        return request.answer(DescribeProducersResponse.class)
+        new DescribeProducersHandler(partitions.led(), Permissions.ALL).handle(request);
+        return request.response(DescribeProducersResponse.class)
                 .data()
                 .topics()
                 .get(0)

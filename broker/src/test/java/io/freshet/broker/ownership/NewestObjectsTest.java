@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class NewestObjectsTest {
-    private int questions;
+    private int queries;
 
     private List<Long> newest(NavigableSet<Long> ids, long floor) {
-        questions = 0;
+        queries = 0;
         return NewestObjects.find(
                         (after, limit) -> {
-                            questions++;
+                            queries++;
                             return ids.tailSet(after, false).stream()
                                     .limit(limit)
                                     .map(id -> new LiveObject(id, 1, 1))
@@ -31,7 +31,7 @@ class NewestObjectsTest {
     }
 
     @Test
-    void findsTheNewestWithFewQuestions() {
+    void findsTheNewestWithFewQueries() {
         Random random = new Random(5);
         for (int round = 0; round < 200; round++) {
             NavigableSet<Long> ids = new TreeSet<>();
@@ -46,7 +46,7 @@ class NewestObjectsTest {
             if (!ids.isEmpty()) {
                 assertThat(found).last().isEqualTo(ids.last());
             }
-            assertThat(questions).isLessThan(120);
+            assertThat(queries).isLessThan(120);
         }
     }
 

@@ -40,9 +40,9 @@ class StoreOwnerTest {
 
     @Test
     void aDirectoryRemembersTheOwnerItSawLast(@TempDir Path directory) {
-        assertThat(RememberedOwner.load(directory)).isEmpty();
-        RememberedOwner.save(directory, "first");
-        RememberedOwner.save(directory, "second");
-        assertThat(RememberedOwner.load(directory)).contains("second");
+        assertThat(StoreOwnerFile.load(directory)).isEmpty();
+        StoreOwnerFile.save(directory, "first");
+        StoreOwnerFile.save(directory, "second");
+        assertThat(StoreOwnerFile.load(directory)).contains("second");
     }
 }

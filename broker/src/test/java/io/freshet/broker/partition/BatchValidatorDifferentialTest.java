@@ -80,7 +80,7 @@ class BatchValidatorDifferentialTest {
                     && ours.error == Errors.INVALID_RECORD
                     && hasStrangeProducer(bytes)
                     && isRenumbered(bytes)) {
-                continue; // renumbering writes a batch anew, and no batch can be written for such a producer
+                continue; // renumbering rewrites the batch, which is impossible for such a producer
             }
             if (ours.error == Errors.NONE && isRenumbered(bytes)) {
                 assertThat(kafkas.error).as("seed %d, batch %d", seed, i).isEqualTo(Errors.NONE);
@@ -96,7 +96,7 @@ class BatchValidatorDifferentialTest {
                 .containsKeys(Errors.NONE, Errors.INVALID_RECORD, Errors.CORRUPT_MESSAGE, Errors.INVALID_TIMESTAMP);
     }
 
-    /** Uncompressed records out of order are numbered anew here; Kafka stores them as they are. */
+    /** Uncompressed out-of-order records are renumbered here; Kafka stores them unchanged. */
     private static boolean isRenumbered(ByteBuffer bytes) {
         for (MutableRecordBatch batch : RandomBatches.records(bytes).batches()) {
             long expected = batch.baseOffset();
@@ -137,7 +137,7 @@ class BatchValidatorDifferentialTest {
         }
     }
 
-    /** Kafka tells a client whose bytes cannot be read UNKNOWN_SERVER_ERROR; here it is the client's mistake. */
+    /** Kafka returns UNKNOWN_SERVER_ERROR for unreadable bytes; here they are a client error. */
     private static Errors kafkaCode(Throwable error) {
         Errors code = KafkaErrors.recordCodeOf(error);
         // a snappy chunk that claims more than is there is too large before it is damaged

@@ -11,7 +11,7 @@ class LeaderEpochsTest {
     private final LeaderEpochs epochs = new LeaderEpochs();
 
     @Test
-    void answersTheGreatestKnownEpochAtOrBelowAndWhereItEnds() {
+    void returnsTheMaximumKnownEpochAtOrBelowAndWhereItEnds() {
         assertThat(epochs.endOffsetFor(0, 10)).isEqualTo(new EpochEnd(-1, -1));
         epochs.assign(2, 0);
         epochs.assign(4, 10);

@@ -107,15 +107,15 @@ class OwnershipTest {
 
     @Test
     void aPartitionArrivesUntilItIsOpen() {
-        List<Boolean> told = new ArrayList<>();
-        moving.addListener(told::add);
+        List<Boolean> reported = new ArrayList<>();
+        moving.addListener(reported::add);
         mayOpen = new CompletableFuture<>();
         apply(newLeaderEpoch());
         assertThat(old.isArriving(PARTITION)).isTrue();
         mayOpen.complete(null);
         assertThat(old.isArriving(PARTITION)).isFalse();
         assertThat(old.log(PARTITION)).isPresent();
-        assertThat(told).containsExactly(false, true, false);
+        assertThat(reported).containsExactly(false, true, false);
     }
 
     @Test

@@ -66,6 +66,6 @@ public final class PartitionFixture {
     }
 
     public static PartitionLog.Appended append(Partition partition, MemoryRecords records) {
-        return partition.append(records, SharedBytes.unpooled(records.buffer()), AppendTerms.CLIENT);
+        return partition.append(records, SharedBytes.unpooled(records.buffer()), AppendParams.CLIENT);
     }
 }

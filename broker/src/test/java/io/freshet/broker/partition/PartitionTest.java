@@ -65,7 +65,7 @@ class PartitionTest {
     }
 
     @Test
-    void aRetryOfTheLastFiveBatchesIsAnsweredWithTheFirstOffsets() {
+    void aRetryOfTheLastFiveBatchesReturnsTheFirstOffsets() {
         for (int i = 0; i < 5; i++) {
             append(partition, idempotent(7, 0, i * 2, 2));
         }
@@ -143,7 +143,7 @@ class PartitionTest {
     void aTransactionThatIsDurableBeforeItsAppendReturnsIsNotStable() {
         List<Long> seen = new ArrayList<>();
         stream.afterAppend = () -> {
-            stream.durableUntold();
+            stream.durableUnreported();
             seen.add(partition.lastStableOffset());
         };
 
@@ -186,7 +186,7 @@ class PartitionTest {
         partition.append(
                 records,
                 SharedBytes.unpooled(records.buffer()),
-                new AppendTerms(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN));
+                new AppendParams(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN));
     }
 
     private void end(int epoch, ControlRecordType type) {
@@ -195,22 +195,22 @@ class PartitionTest {
         partition.append(
                 marker,
                 SharedBytes.unpooled(marker.buffer()),
-                new AppendTerms(
+                new AppendParams(
                         AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL, TransactionVersion.TV_2.featureLevel()));
     }
 
     @Test
-    void aRefusedAppendChangesNothing() {
+    void aRejectedAppendChangesNothing() {
         append(partition, idempotent(7, 0, 0, 2));
         for (ErrorKind kind : List.of(ErrorKind.THROTTLED, ErrorKind.UNAVAILABLE)) {
-            stream.refusal = new FreshetException(kind, "not now");
+            stream.rejection = new FreshetException(kind, "not now");
             assertThatThrownBy(() -> append(partition, idempotent(7, 0, 2, 1)))
                     .isInstanceOf(NotLeaderOrFollowerException.class);
-            stream.refusal = new FreshetException(ErrorKind.FENCED, "gone");
+            stream.rejection = new FreshetException(ErrorKind.FENCED, "gone");
             assertThatThrownBy(() -> append(partition, idempotent(7, 0, 2, 1)))
                     .isInstanceOf(NotLeaderOrFollowerException.class);
         }
-        stream.refusal = null;
+        stream.rejection = null;
         Appended next = append(partition, idempotent(7, 0, 2, 1));
         assertThat(next.duplicate()).isFalse();
         assertThat(next.baseOffset()).isEqualTo(2);
@@ -288,7 +288,7 @@ class PartitionTest {
     }
 
     @Test
-    void logAppendTimeIsToldAndKept() {
+    void logAppendTimeIsReportedAndKept() {
         fixture.topicConfig.put("message.timestamp.type", "LogAppendTime");
         assertThat(append(partition, idempotent(7, 0, 0, 1)).logAppendTimeMs()).isEqualTo(PartitionFixture.NOW_MS);
         assertThat(append(partition, idempotent(7, 0, 0, 1)).logAppendTimeMs()).isEqualTo(PartitionFixture.NOW_MS);

@@ -65,7 +65,7 @@ class ProducerSnapshotsTest {
     }
 
     @Test
-    void toolsFindTheGreatestProducerIdOfCleanedPartitionsToo() {
+    void toolsFindTheMaximumProducerIdOfCleanedPartitionsToo() {
         byte[] snapshot = snapshot();
         assertThat(ProducerStateBytes.maxProducerId(snapshot)).isEqualTo(9);
         assertThat(ProducerStateBytes.maxProducerId(ProducerSnapshots.withCleanedEndOffset(snapshot, 12)))

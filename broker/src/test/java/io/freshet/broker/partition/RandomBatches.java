@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.Crc32C;
 import org.jspecify.annotations.Nullable;
 
-/** Batches as producers send them, and the same with lies in them under a right CRC. Everything comes from one seed. */
+/** Generates batches as producers send them, and variants with incorrect fields but a valid CRC, all from one seed. */
 final class RandomBatches {
     static final long NOW_MS = 1_700_000_000_000L;
 

@@ -84,7 +84,7 @@ class HeldRequestsTest {
     }
 
     @Test
-    void servesWhatMayGoOnWhenToldAgainThoughTheLaneIsStillFull() {
+    void servesWhatMayGoOnWhenNotifiedAgainThoughTheLaneIsStillFull() {
         overload("1");
         assertThat(held.hold("a1:1", 10)).isTrue();
         assertThat(held.hold("b1:1", 10)).isTrue();

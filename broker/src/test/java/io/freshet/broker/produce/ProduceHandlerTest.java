@@ -4,7 +4,7 @@ package io.freshet.broker.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedStream;
@@ -54,7 +54,7 @@ class ProduceHandlerTest {
     private final ScriptedStream stream = new ScriptedStream(3);
     private Partition partition = fixture.open(stream);
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final List<FakeRequest> asked = new ArrayList<>();
+    private final List<FakeRequest> requested = new ArrayList<>();
     private UnaryOperator<KafkaRequest> path = UnaryOperator.identity();
     private long nowNanos;
     private boolean mayServe = true;
@@ -91,7 +91,7 @@ class ProduceHandlerTest {
             },
             scheduler,
             new SimpleMeterRegistry(),
-            Rights.ALL);
+            Permissions.ALL);
 
     private static MetadataImage image() {
         MetadataDelta delta =
@@ -111,7 +111,7 @@ class ProduceHandlerTest {
 
     @AfterEach
     void allReferencesAreBack() {
-        for (FakeRequest request : asked) {
+        for (FakeRequest request : requested) {
             assertThat(request.references()).as("references").isZero();
             assertThat(request.ends()).as("answers").hasSize(1);
         }
@@ -123,9 +123,9 @@ class ProduceHandlerTest {
             FakeRequest request = send(acks, 9, part(0, PartitionFixture.plain(2)));
             assertThat(request.ends()).isEmpty();
             stream.durable(1);
-            assertThat(answered(request).get(0).errorCode()).isZero();
-            assertThat(answered(request).get(0).baseOffset()).isEqualTo(acks == -1 ? 0 : 2);
-            assertThat(answered(request).get(0).logStartOffset()).isZero();
+            assertThat(responses(request).get(0).errorCode()).isZero();
+            assertThat(responses(request).get(0).baseOffset()).isEqualTo(acks == -1 ? 0 : 2);
+            assertThat(responses(request).get(0).logStartOffset()).isZero();
         }
     }
 
@@ -134,19 +134,19 @@ class ProduceHandlerTest {
         FakeRequest before = send(-1, 9, part(0, PartitionFixture.plain(2)));
         mayServe = false;
         stream.durable(1);
-        assertThat(answered(before).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(responses(before).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
         FakeRequest after = send(-1, 9, part(0, PartitionFixture.plain(2)));
-        assertThat(answered(after).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(responses(after).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
         assertThat(stream.waiting()).isZero();
         mayServe = true;
         FakeRequest again = send(-1, 9, part(0, PartitionFixture.plain(2)));
         stream.durable(1);
-        assertThat(answered(again).get(0).errorCode()).isZero();
+        assertThat(responses(again).get(0).errorCode()).isZero();
     }
 
-    /** It was sent before the first one's answer came, and the partition opens between the two. */
+    /** The later batch was sent before the first one's response arrived, and the partition opens between the two. */
     @Test
-    void aLaterBatchDoesNotOvertakeOneThatWasRefused() {
+    void aLaterBatchDoesNotOvertakeOneThatWasRejected() {
         isOpen = false;
         assertThat(codes(send(-1, 9, part(0, ofProducer(0))))).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
         isOpen = true;
@@ -154,8 +154,8 @@ class ProduceHandlerTest {
         FakeRequest first = send(-1, 9, part(0, ofProducer(0)));
         FakeRequest second = send(-1, 9, part(0, ofProducer(1)));
         stream.durable(2);
-        assertThat(answered(first).get(0).baseOffset()).isZero();
-        assertThat(answered(second).get(0).baseOffset()).isEqualTo(1);
+        assertThat(responses(first).get(0).baseOffset()).isZero();
+        assertThat(responses(second).get(0).baseOffset()).isEqualTo(1);
     }
 
     @Test
@@ -231,10 +231,10 @@ class ProduceHandlerTest {
         assertThat(codes(overtaking)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
         FakeRequest first = send(-1, 9, part(0, ofProducer(0)));
         open.durable(1);
-        assertThat(answered(first).get(0).baseOffset()).isZero();
+        assertThat(responses(first).get(0).baseOffset()).isZero();
     }
 
-    /** What it was refused here it may have written elsewhere since. */
+    /** The producer may have since written the rejected batch on another broker. */
     @Test
     void aProducerThatThePartitionKnowsGoesOn() {
         send(-1, 9, part(0, ofProducer(0)));
@@ -243,7 +243,7 @@ class ProduceHandlerTest {
         isOpen = true;
         FakeRequest next = send(-1, 9, part(0, ofProducer(1)));
         stream.durable(2);
-        assertThat(answered(next).get(0).errorCode()).isZero();
+        assertThat(responses(next).get(0).errorCode()).isZero();
     }
 
     private static MemoryRecords ofProducer(int sequence) {
@@ -264,7 +264,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void acksZeroTellsItsConnectionOfALaterFailure() {
+    void acksZeroNotifiesItsConnectionOfALaterFailure() {
         FakeRequest request = send(0, 9, part(0, PartitionFixture.plain(1)));
         stream.fail();
         assertThat(request.effect()).isCompletedExceptionally();
@@ -282,9 +282,9 @@ class ProduceHandlerTest {
         stream.durable(1);
         assertThat(codes(request))
                 .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(answered(request).get(1).currentLeader().leaderId()).isEqualTo(5);
-        assertThat(answered(request).get(1).currentLeader().leaderEpoch()).isEqualTo(3);
-        assertThat(answered(request).get(2).currentLeader().leaderId()).isEqualTo(-1);
+        assertThat(responses(request).get(1).currentLeader().leaderId()).isEqualTo(5);
+        assertThat(responses(request).get(1).currentLeader().leaderEpoch()).isEqualTo(3);
+        assertThat(responses(request).get(2).currentLeader().leaderId()).isEqualTo(-1);
     }
 
     @Test
@@ -311,8 +311,8 @@ class ProduceHandlerTest {
                                 new SimpleRecord(PartitionFixture.NOW_MS, new byte[1], new byte[1]),
                                 new SimpleRecord(PartitionFixture.NOW_MS, new byte[1]))));
         assertThat(codes(noKey)).containsExactly(Errors.INVALID_RECORD);
-        assertThat(answered(noKey).get(0).recordErrors().get(0).batchIndex()).isEqualTo(1);
-        assertThat(answered(noKey).get(0).logStartOffset()).isZero();
+        assertThat(responses(noKey).get(0).recordErrors().get(0).batchIndex()).isEqualTo(1);
+        assertThat(responses(noKey).get(0).logStartOffset()).isZero();
         fixture.topicConfig.put("max.message.bytes", "70");
         assertThat(codes(send(-1, 9, part(0, PartitionFixture.plain(3))))).containsExactly(Errors.MESSAGE_TOO_LARGE);
         assertThat(partition.logEndOffset()).isZero();
@@ -328,7 +328,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void whatIsNotDurableInTimeIsAnsweredOnce() {
+    void whatIsNotDurableInTimeGetsAResponseOnce() {
         timeoutMs = 7_000;
         FakeRequest request = send(-1, 9, part(0, PartitionFixture.plain(1)));
         nowNanos = 6_999_000_000L;
@@ -377,8 +377,8 @@ class ProduceHandlerTest {
         handler.moving(false);
         scheduler.advance(0);
         stream.durable(2);
-        assertThat(answered(first).get(0).baseOffset()).isZero();
-        assertThat(answered(second).get(0).baseOffset()).isEqualTo(1);
+        assertThat(responses(first).get(0).baseOffset()).isZero();
+        assertThat(responses(second).get(0).baseOffset()).isEqualTo(1);
     }
 
     @Test
@@ -386,11 +386,11 @@ class ProduceHandlerTest {
         handler.moving(true);
         partition.park();
         FakeRequest waiting = send(-1, 12, part(0, PartitionFixture.plain(1)));
-        partition.refuseParked();
+        partition.rejectParked();
         handler.moving(false);
         scheduler.advance(0);
         assertThat(codes(waiting)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(answered(waiting).get(0).currentLeader().leaderId()).isEqualTo(5);
+        assertThat(responses(waiting).get(0).currentLeader().leaderId()).isEqualTo(5);
         assertThat(stream.waiting()).isZero();
     }
 
@@ -409,7 +409,7 @@ class ProduceHandlerTest {
                 fixture.clock,
                 scheduler,
                 new SimpleMeterRegistry(),
-                Rights.ALL);
+                Permissions.ALL);
         coming.moving(true);
         FakeRequest request = request(-1, 12, part(0, PartitionFixture.plain(1)));
         coming.handle(request);
@@ -431,18 +431,18 @@ class ProduceHandlerTest {
         verifications.get(0).complete(Map.of(new TopicPartition("t", 0), Errors.NONE));
         assertThat(verifications).as("the partition knows the transaction").hasSize(1);
         stream.durable(2);
-        assertThat(answered(first).get(0).baseOffset()).isZero();
-        assertThat(answered(second).get(0).baseOffset()).isEqualTo(1);
+        assertThat(responses(first).get(0).baseOffset()).isZero();
+        assertThat(responses(second).get(0).baseOffset()).isEqualTo(1);
     }
 
     @Test
-    void recordsThatTheCoordinatorDoesNotKnowOfAreRefused() {
+    void recordsThatTheCoordinatorDoesNotKnowOfAreRejected() {
         FakeRequest late = transactional(0);
         verifications.get(0).complete(Map.of(new TopicPartition("t", 0), Errors.INVALID_PRODUCER_EPOCH));
         assertThat(codes(late)).containsExactly(Errors.INVALID_PRODUCER_EPOCH);
         FakeRequest unknown = transactional(0);
         verifications.get(1).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no coordinator"));
-        assertThat(answered(unknown).get(0).errorCode()).isNotZero();
+        assertThat(responses(unknown).get(0).errorCode()).isNotZero();
         assertThat(partition.logEndOffset()).isZero();
     }
 
@@ -485,7 +485,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void recordsThatAFailedWalMayHaveWrittenAreNotCalledRefused() {
+    void recordsThatAFailedWalMayHaveWrittenAreNotCalledRejected() {
         FakeRequest request = send(-1, 9, part(0, PartitionFixture.plain(1)));
         stream.fail();
         assertThat(codes(request)).containsExactly(Errors.REQUEST_TIMED_OUT);
@@ -494,14 +494,14 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void aFullLaneIsToldInACodeThatEveryProducerRepeats() {
-        stream.refusal = new FreshetException(ErrorKind.THROTTLED, "full");
+    void aFullLaneIsReportedInACodeThatEveryProducerRetries() {
+        stream.rejection = new FreshetException(ErrorKind.THROTTLED, "full");
         assertThat(codes(send(1, 3, part(0, PartitionFixture.plain(1)))))
                 .containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void countsForTheTopicWhatWasWrittenAndWhatWasRefused() {
+    void countsForTheTopicWhatWasWrittenAndWhatWasRejected() {
         MemoryRecords records = PartitionFixture.plain(2);
         int bytes = records.sizeInBytes();
         send(-1, 9, part(0, records));
@@ -517,8 +517,8 @@ class ProduceHandlerTest {
         return new PartitionProduceData().setIndex(index).setRecords(records);
     }
 
-    private static List<PartitionProduceResponse> answered(FakeRequest request) {
-        return request.answer(ProduceResponse.class)
+    private static List<PartitionProduceResponse> responses(FakeRequest request) {
+        return request.response(ProduceResponse.class)
                 .data()
                 .responses()
                 .iterator()
@@ -527,7 +527,7 @@ class ProduceHandlerTest {
     }
 
     private static List<Errors> codes(FakeRequest request) {
-        return answered(request).stream()
+        return responses(request).stream()
                 .map(part -> Errors.forCode(part.errorCode()))
                 .toList();
     }
@@ -549,7 +549,7 @@ class ProduceHandlerTest {
                         .setTopicId(version >= 13 ? new Uuid(9, 9) : Uuid.ZERO_UUID)
                         .setPartitionData(List.of(parts)));
         FakeRequest request = new FakeRequest(new ProduceRequest(data, (short) version));
-        asked.add(request);
+        requested.add(request);
         return request;
     }
 }

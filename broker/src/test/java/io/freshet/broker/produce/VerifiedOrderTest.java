@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class VerifiedOrderTest {
-    private final Map<String, CompletableFuture<Verified>> verifications = new HashMap<>();
-    private final List<String> asked = new ArrayList<>();
+    private final Map<String, CompletableFuture<VerificationResult>> verifications = new HashMap<>();
+    private final List<String> requested = new ArrayList<>();
     private final List<String> served = new ArrayList<>();
 
     /** Requests are named by connection and number; those in {@code verifications} have to wait. */
@@ -22,8 +22,8 @@ class VerifiedOrderTest {
                 served.add(request);
             });
 
-    private Optional<CompletableFuture<Verified>> verify(String request) {
-        asked.add(request);
+    private Optional<CompletableFuture<VerificationResult>> verify(String request) {
+        requested.add(request);
         return Optional.ofNullable(verifications.get(request));
     }
 
@@ -40,14 +40,14 @@ class VerifiedOrderTest {
         verifications.put("a3", new CompletableFuture<>());
         List.of("a1", "a2", "a3", "a4", "b1").forEach(order::handle);
         assertThat(served).containsExactly("b1");
-        assertThat(asked)
+        assertThat(requested)
                 .as("what depends on the one before is not looked at yet")
                 .containsExactly("a1", "b1");
 
-        verifications.get("a1").complete(Verified.NOT_NEEDED);
+        verifications.get("a1").complete(VerificationResult.NOT_NEEDED);
         assertThat(served).containsExactly("b1", "a1", "a2");
 
-        verifications.get("a3").complete(Verified.NOT_NEEDED);
+        verifications.get("a3").complete(VerificationResult.NOT_NEEDED);
         order.handle("a5");
         assertThat(served).containsExactly("b1", "a1", "a2", "a3", "a4", "a5");
     }

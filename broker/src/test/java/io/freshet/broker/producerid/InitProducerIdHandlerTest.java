@@ -23,14 +23,14 @@ import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.junit.jupiter.api.Test;
 
 class InitProducerIdHandlerTest {
-    private final List<CompletableFuture<IdRange>> asked = new ArrayList<>();
+    private final List<CompletableFuture<IdRange>> requested = new ArrayList<>();
     private final ApiRouter router = new ApiRouter()
             .register(
                     ApiKeys.INIT_PRODUCER_ID,
                     new InitProducerIdHandler(
                             new ProducerIds(() -> {
                                 CompletableFuture<IdRange> block = new CompletableFuture<>();
-                                asked.add(block);
+                                requested.add(block);
                                 return block;
                             }),
                             (request, body, expected) ->
@@ -53,17 +53,17 @@ class InitProducerIdHandlerTest {
     @Test
     void idsComeFromBlocksWithoutRepetitionAndTheNextBlockIsAskedForAhead() {
         FakeRequest first = send(idempotent());
-        assertThat(first.answer()).isNotDone();
-        asked.get(0).complete(new IdRange(1000, 1010));
+        assertThat(first.response()).isNotDone();
+        requested.get(0).complete(new IdRange(1000, 1010));
         Set<Long> ids = new HashSet<>(Set.of(data(first).producerId()));
         for (int i = 0; i < 8; i++) {
             ids.add(data(send(idempotent())).producerId());
         }
-        assertThat(asked).hasSize(2);
+        assertThat(requested).hasSize(2);
         ids.add(data(send(idempotent())).producerId());
         FakeRequest waiting = send(idempotent());
-        assertThat(waiting.answer()).isNotDone();
-        asked.get(1).complete(new IdRange(5000, 5010));
+        assertThat(waiting.response()).isNotDone();
+        requested.get(1).complete(new IdRange(5000, 5010));
         ids.add(data(waiting).producerId());
 
         assertThat(ids).hasSize(11).contains(1000L, 1009L, 5000L);
@@ -76,25 +76,25 @@ class InitProducerIdHandlerTest {
         for (int i = 0; i < 3; i++) {
             waiting.add(send(idempotent()));
         }
-        asked.get(0).complete(new IdRange(0, 2));
-        assertThat(waiting.get(2).answer()).isNotDone();
-        asked.get(1).complete(new IdRange(7, 8));
+        requested.get(0).complete(new IdRange(0, 2));
+        assertThat(waiting.get(2).response()).isNotDone();
+        requested.get(1).complete(new IdRange(7, 8));
         assertThat(data(waiting.get(2)).producerId()).isEqualTo(7);
     }
 
     @Test
-    void aQuorumThatDoesNotAnswerMakesTheProducerRetryAndTheNextRequestAsksAgain() {
+    void aQuorumThatDoesNotRespondMakesTheProducerRetryAndTheNextRequestAsksAgain() {
         FakeRequest first = send(idempotent());
-        asked.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no leader"));
+        requested.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "no leader"));
         assertThat(error(first)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
         FakeRequest second = send(idempotent());
-        asked.get(1).complete(new IdRange(3, 4));
+        requested.get(1).complete(new IdRange(3, 4));
         assertThat(data(second).producerId()).isEqualTo(3);
     }
 
     @Test
-    void aTransactionalIdIsAnsweredByItsCoordinator() {
+    void aTransactionalIdIsServedByItsCoordinator() {
         assertThat(data(send(idempotent().setTransactionalId("tx"))).producerId())
                 .isEqualTo(77);
         assertThat(data(send(idempotent()
@@ -103,7 +103,7 @@ class InitProducerIdHandlerTest {
                                 .setProducerEpoch((short) 1)))
                         .producerId())
                 .isEqualTo(5);
-        assertThat(asked).isEmpty();
+        assertThat(requested).isEmpty();
     }
 
     @Test
@@ -124,7 +124,7 @@ class InitProducerIdHandlerTest {
 
     private static InitProducerIdResponseData data(FakeRequest request) {
         InitProducerIdResponse response =
-                (InitProducerIdResponse) request.answer().getNow(null);
+                (InitProducerIdResponse) request.response().getNow(null);
         assertThat(response).isNotNull();
         return response.data();
     }

@@ -64,14 +64,14 @@ class QuotaGateTest {
     }
 
     @Test
-    void aProducerBeyondItsQuotaIsAnsweredAndPauses() {
+    void aProducerBeyondItsQuotaGetsAResponseAndPauses() {
         quotas.follow(broker.cluster);
         set("producer_byte_rate", 10, Map.of("user", "<default>"));
         FakeRequest first = send(produce());
         assertThat(first.pausedMs()).isPositive();
         assertThat(registry.get("freshet.network.throttled.seconds").counter().count())
                 .isEqualTo(first.pausedMs() / 1000.0);
-        assertThat(first.answer(ProduceResponse.class).throttleTimeMs()).isEqualTo((int) first.pausedMs());
+        assertThat(first.response(ProduceResponse.class).throttleTimeMs()).isEqualTo((int) first.pausedMs());
 
         set("producer_byte_rate", 1e9, Map.of("user", "<default>"));
         assertThat(send(produce()).pausedMs()).isZero();
@@ -90,13 +90,13 @@ class QuotaGateTest {
         quotas.follow(broker.cluster);
         FakeRequest command =
                 send(EnvelopeProtocol.OPERATOR_COMMAND.wrap(new byte[0]).build());
-        FakeRequest question = send(
+        FakeRequest peerRequest = send(
                 new EnvelopeRequest.Builder(ByteBuffer.wrap(new byte[] {'{', '}'}), new byte[0], new byte[0]).build());
 
         handled.forEach(request -> request.respond(new EnvelopeResponse(Errors.NONE)));
 
         assertThat(command.pausedMs()).isPositive();
-        assertThat(question.pausedMs()).isZero();
+        assertThat(peerRequest.pausedMs()).isZero();
     }
 
     private void set(String name, double value, Map<String, String> entity) {

@@ -74,7 +74,7 @@ class RetentionTest {
     }
 
     @Test
-    void givesUpTheOldestSegmentsByTime() {
+    void discardsTheOldestSegmentsByTime() {
         config.put("retention.ms", "6000");
         retention.runOnce();
         assertThat(partition.trims).containsExactly(10L);
@@ -185,7 +185,7 @@ class RetentionTest {
     }
 
     @Test
-    void aSegmentThatKeyCompactionEmptiedGoesWithTheNextOldOne() {
+    void aSegmentThatLogCompactionEmptiedGoesWithTheNextOldOne() {
         partition.segments.set(0, segment(0, 10, 0, -1));
         config.put("retention.ms", "1");
         config.put("cleanup.policy", "compact,delete");

@@ -25,11 +25,11 @@ class TrafficByTopicTest {
         traffic.count(new TopicIdPartition(DELETED, 0, "deleted"));
         assertThat(traffic.all()).hasSize(2);
 
-        MetadataDelta made =
+        MetadataDelta created =
                 new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
-        made.replay(new TopicRecord().setName("kept").setTopicId(KEPT));
-        made.replay(new TopicRecord().setName("deleted").setTopicId(DELETED));
-        MetadataImage before = made.apply(new MetadataProvenance(1, 1, 0, true));
+        created.replay(new TopicRecord().setName("kept").setTopicId(KEPT));
+        created.replay(new TopicRecord().setName("deleted").setTopicId(DELETED));
+        MetadataImage before = created.apply(new MetadataProvenance(1, 1, 0, true));
         MetadataDelta delta = new MetadataDelta.Builder().setImage(before).build();
         delta.replay(new RemoveTopicRecord().setTopicId(DELETED));
         traffic.onChange(delta, delta.apply(new MetadataProvenance(2, 1, 0, true)));

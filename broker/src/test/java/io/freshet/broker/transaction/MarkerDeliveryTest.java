@@ -45,13 +45,13 @@ class MarkerDeliveryTest {
     private final ControlFixture broker = new ControlFixture();
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<TxnMarkerEntry> sent = new CopyOnWriteArrayList<>();
-    private final List<CompletableFuture<AbstractResponse>> answers = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<AbstractResponse>> responses = new CopyOnWriteArrayList<>();
     private final BrokerRequests peers = (to, request) -> {
         assertThat(to.id()).isEqualTo(OTHER);
-        CompletableFuture<AbstractResponse> answer = new CompletableFuture<>();
-        answers.add(answer);
+        CompletableFuture<AbstractResponse> response = new CompletableFuture<>();
+        responses.add(response);
         sent.addAll(((WriteTxnMarkersRequest) request.build()).markers());
-        return answer;
+        return response;
     };
     private final MarkerDelivery delivery = new MarkerDelivery(
             ControlFixture.NODE_ID,
@@ -94,12 +94,12 @@ class MarkerDeliveryTest {
         CompletableFuture<Boolean> done = deliver(HERE, THERE, new TopicPartition("deleted", 0));
         assertThat(sent).hasSize(1);
         assertThat(sent.get(0).partitions()).containsExactly(THERE);
-        answers.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "connection lost"));
+        responses.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "connection lost"));
         repeatUntil(2);
-        answers.get(1).complete(answer(Errors.NOT_LEADER_OR_FOLLOWER));
+        responses.get(1).complete(response(Errors.NOT_LEADER_OR_FOLLOWER));
         repeatUntil(3);
         assertThat(sent.get(2)).isEqualTo(sent.get(0));
-        answers.get(2).complete(answer(Errors.NONE));
+        responses.get(2).complete(response(Errors.NONE));
 
         assertThat(done.get()).isTrue();
         assertThat(broker.partitions.log(HERE).orElseThrow().logEndOffset())
@@ -110,7 +110,7 @@ class MarkerDeliveryTest {
     @Test
     void aPartitionThatIsAheadKnewTheEnd() throws Exception {
         CompletableFuture<Boolean> done = deliver(THERE);
-        answers.get(0).complete(answer(Errors.INVALID_PRODUCER_EPOCH));
+        responses.get(0).complete(response(Errors.INVALID_PRODUCER_EPOCH));
         assertThat(done.get()).isTrue();
     }
 
@@ -118,7 +118,7 @@ class MarkerDeliveryTest {
     void whoNoLongerCoordinatesStops() throws Exception {
         CompletableFuture<Boolean> done = deliver(THERE);
         hasMandate = false;
-        answers.get(0).complete(answer(Errors.NOT_LEADER_OR_FOLLOWER));
+        responses.get(0).complete(response(Errors.NOT_LEADER_OR_FOLLOWER));
         scheduler.advance(60_000);
         assertThat(done.get()).isFalse();
         assertThat(sent).hasSize(1);
@@ -148,7 +148,7 @@ class MarkerDeliveryTest {
         });
     }
 
-    private static WriteTxnMarkersResponse answer(Errors error) {
+    private static WriteTxnMarkersResponse response(Errors error) {
         Map<Long, Map<TopicPartition, Errors>> errors = new HashMap<>();
         errors.put(7L, Map.of(THERE, error));
         return new WriteTxnMarkersResponse(errors);
@@ -163,7 +163,7 @@ class MarkerDeliveryTest {
 
         renew.run();
         repeatUntil(1);
-        answers.get(0).complete(answer(Errors.NONE));
+        responses.get(0).complete(response(Errors.NONE));
 
         assertThat(done.get()).isTrue();
     }
@@ -198,13 +198,13 @@ class MarkerDeliveryTest {
         coordination.find("tx").get(); // after any read that the load has queued
         assertThat(sent).as("markers while the first is in flight").hasSize(1);
 
-        answers.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "connection lost"));
+        responses.get(0).completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "connection lost"));
         Awaitility.await().until(() -> {
             broker.scheduler.advance(100);
             return sent.size() == 2;
         });
         Map<Long, Map<TopicPartition, Errors>> accepted = Map.of(producer.producerId, Map.of(THERE, Errors.NONE));
-        answers.get(1).complete(new WriteTxnMarkersResponse(accepted));
+        responses.get(1).complete(new WriteTxnMarkersResponse(accepted));
         Awaitility.await()
                 .until(() ->
                         coordination.find("tx").get().orElseThrow().txnState() == TransactionState.COMPLETE_COMMIT);

@@ -26,7 +26,7 @@ class TransactionEndTest {
         "COMPLETE_COMMIT, INVALID_TXN_STATE, END_WITHOUT_PARTITIONS, DONE, INVALID_TXN_STATE",
         "COMPLETE_ABORT, DONE, END_WITHOUT_PARTITIONS, INVALID_TXN_STATE, INVALID_TXN_STATE",
     })
-    void versionTwoTellsARepeatedEndByItsEpoch(
+    void versionTwoRecognizesARepeatedEndByItsEpoch(
             TransactionState state,
             String abortRepeated,
             String abortPresent,
@@ -34,15 +34,15 @@ class TransactionEndTest {
             String commitPresent) {
         TxnTransitMetadata present = state(state);
         short before = EPOCH - 1;
-        assertThat(judge(present, before, TransactionResult.ABORT, TransactionVersion.TV_2))
+        assertThat(evaluate(present, before, TransactionResult.ABORT, TransactionVersion.TV_2))
                 .isEqualTo(abortRepeated);
-        assertThat(judge(present, EPOCH, TransactionResult.ABORT, TransactionVersion.TV_2))
+        assertThat(evaluate(present, EPOCH, TransactionResult.ABORT, TransactionVersion.TV_2))
                 .isEqualTo(abortPresent);
-        assertThat(judge(present, before, TransactionResult.COMMIT, TransactionVersion.TV_2))
+        assertThat(evaluate(present, before, TransactionResult.COMMIT, TransactionVersion.TV_2))
                 .isEqualTo(commitRepeated);
-        assertThat(judge(present, EPOCH, TransactionResult.COMMIT, TransactionVersion.TV_2))
+        assertThat(evaluate(present, EPOCH, TransactionResult.COMMIT, TransactionVersion.TV_2))
                 .isEqualTo(commitPresent);
-        assertThat(judge(present, (short) (EPOCH + 1), TransactionResult.COMMIT, TransactionVersion.TV_2))
+        assertThat(evaluate(present, (short) (EPOCH + 1), TransactionResult.COMMIT, TransactionVersion.TV_2))
                 .isIn("PRODUCER_FENCED", "CONCURRENT_TRANSACTIONS");
     }
 
@@ -55,11 +55,11 @@ class TransactionEndTest {
         "COMPLETE_ABORT, DONE, INVALID_TXN_STATE",
     })
     void beforeVersionTwoAnEndThatFitsTheLastOneIsItsRepetition(TransactionState state, String abort, String commit) {
-        assertThat(judge(state(state), EPOCH, TransactionResult.ABORT, TransactionVersion.TV_0))
+        assertThat(evaluate(state(state), EPOCH, TransactionResult.ABORT, TransactionVersion.TV_0))
                 .isEqualTo(abort);
-        assertThat(judge(state(state), EPOCH, TransactionResult.COMMIT, TransactionVersion.TV_1))
+        assertThat(evaluate(state(state), EPOCH, TransactionResult.COMMIT, TransactionVersion.TV_1))
                 .isEqualTo(commit);
-        assertThat(judge(state(state), (short) (EPOCH - 1), TransactionResult.COMMIT, TransactionVersion.TV_1))
+        assertThat(evaluate(state(state), (short) (EPOCH - 1), TransactionResult.COMMIT, TransactionVersion.TV_1))
                 .isEqualTo("PRODUCER_FENCED");
     }
 
@@ -79,10 +79,10 @@ class TransactionEndTest {
     }
 
     /** The verdict's name, or that of the error. */
-    private static String judge(
+    private static String evaluate(
             TxnTransitMetadata present, short epoch, TransactionResult result, TransactionVersion version) {
         try {
-            return TransactionEnd.judge(present, PRODUCER, epoch, result, version)
+            return TransactionEnd.evaluate(present, PRODUCER, epoch, result, version)
                     .name();
         } catch (ApiException e) {
             return Errors.forException(e).name();

@@ -9,7 +9,7 @@ import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedStream;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.KafkaTime;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionContext;
@@ -114,7 +114,7 @@ class TransactionReconcilerTest {
         coordinator.peers = (to, request) -> {
             FakeRequest sent = new FakeRequest(request.build());
             markersInFlight.add(sent);
-            return sent.answer();
+            return sent.response();
         };
         open(stream);
         reconciler.start(2_500);
@@ -202,7 +202,7 @@ class TransactionReconcilerTest {
         partition.append(
                 records,
                 SharedBytes.unpooled(records.buffer()),
-                new AppendTerms(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN));
+                new AppendParams(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN));
         stream.durable(1);
         sequence++;
     }
@@ -375,19 +375,19 @@ class TransactionReconcilerTest {
     @Test
     void aSweepAsksOnlyAboutTransactionsThatAreOlderThanASession() {
         reconciler.close();
-        List<AbstractRequest> asked = new ArrayList<>();
+        List<AbstractRequest> requested = new ArrayList<>();
         queries = query -> {
-            asked.add(query);
+            requested.add(query);
             return coordinator.call(query);
         };
-        try (TransactionReconciler patient = newReconciler()) {
-            patient.start(30_000);
+        try (TransactionReconciler withLongTimeout = newReconciler()) {
+            withLongTimeout.start(30_000);
             begin(LEGACY);
 
             run(30_000);
-            assertThat(asked).isEmpty();
+            assertThat(requested).isEmpty();
             run(30_000);
-            assertThat(asked).hasSize(1);
+            assertThat(requested).hasSize(1);
         }
     }
 

@@ -37,9 +37,9 @@ import org.apache.kafka.common.errors.ElectionNotNeededException;
 
 /** The brokers of a cluster and what they lead, through an admin client. Not safe for use by several threads. */
 public final class ClusterBrokers implements AutoCloseable {
-    private static final long ANSWER_S = 30;
+    private static final long RESPONSE_TIMEOUT_S = 30;
     private static final int CONFIG_TIMEOUT_MS = 3_000;
-    private static final long LOOK_MS = 100;
+    private static final long CHECK_INTERVAL_MS = 100;
 
     private final Admin admin;
 
@@ -48,7 +48,7 @@ public final class ClusterBrokers implements AutoCloseable {
     }
 
     /**
-     * A broker, as far as the cluster tells.
+     * A broker as reported by the cluster.
      *
      * @param state serving, draining or fenced
      * @param leaders partitions that it leads
@@ -109,14 +109,14 @@ public final class ClusterBrokers implements AutoCloseable {
         return found;
     }
 
-    /** What the broker itself says; one that does not answer is not drained as far as anybody knows. */
+    /** Queries the broker itself. A broker that does not respond is considered not drained. */
     private boolean isDrained(int brokerId) {
         ConfigResource broker = resource(brokerId);
         try {
             Config config = admin.describeConfigs(
                             List.of(broker), new DescribeConfigsOptions().timeoutMs(CONFIG_TIMEOUT_MS))
                     .all()
-                    .get(ANSWER_S, TimeUnit.SECONDS)
+                    .get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS)
                     .get(broker);
             ConfigEntry entry = config == null ? null : config.get(FreshetKeys.BROKER_DRAINED);
             return entry != null && Boolean.parseBoolean(entry.value());
@@ -131,7 +131,7 @@ public final class ClusterBrokers implements AutoCloseable {
         return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId));
     }
 
-    /** Says whether the broker is to lead nothing; does not wait for the moves. */
+    /** Sets whether the broker should lead no partitions. Does not wait for the moves. */
     public void drain(int brokerId, boolean isDrained) {
         AlterConfigOp change = isDrained
                 ? new AlterConfigOp(new ConfigEntry(FreshetKeys.BROKER_DRAINED, "true"), AlterConfigOp.OpType.SET)
@@ -173,11 +173,11 @@ public final class ClusterBrokers implements AutoCloseable {
     }
 
     private void elect(TopicPartition partition) {
-        Optional<Throwable> refusal = get(admin.electLeaders(ElectionType.PREFERRED, Set.of(partition))
+        Optional<Throwable> rejection = get(admin.electLeaders(ElectionType.PREFERRED, Set.of(partition))
                         .partitions())
                 .getOrDefault(partition, Optional.empty());
-        if (refusal.isPresent() && !(refusal.get() instanceof ElectionNotNeededException)) {
-            throw FreshetException.of(refusal.get());
+        if (rejection.isPresent() && !(rejection.get() instanceof ElectionNotNeededException)) {
+            throw FreshetException.of(rejection.get());
         }
     }
 
@@ -205,7 +205,7 @@ public final class ClusterBrokers implements AutoCloseable {
                 return false;
             }
             try {
-                Thread.sleep(LOOK_MS);
+                Thread.sleep(CHECK_INTERVAL_MS);
             } catch (InterruptedException e) {
                 throw interrupted(e);
             }
@@ -215,7 +215,7 @@ public final class ClusterBrokers implements AutoCloseable {
 
     private static <T> T get(KafkaFuture<T> future) {
         try {
-            return future.get(ANSWER_S, TimeUnit.SECONDS);
+            return future.get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             throw new FreshetException(
@@ -225,7 +225,7 @@ public final class ClusterBrokers implements AutoCloseable {
         } catch (TimeoutException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The cluster did not respond within " + ANSWER_S + " s; check that it is running",
+                    "The cluster did not respond within " + RESPONSE_TIMEOUT_S + " s; check that it is running",
                     e);
         } catch (InterruptedException e) {
             throw interrupted(e);

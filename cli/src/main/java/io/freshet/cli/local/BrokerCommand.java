@@ -6,7 +6,7 @@ import static io.freshet.command.output.TextTable.right;
 
 import io.freshet.cli.cluster.ClusterBrokers;
 import io.freshet.command.client.ClientFile;
-import io.freshet.command.local.Fleet;
+import io.freshet.command.local.LocalCluster;
 import io.freshet.command.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -41,8 +41,8 @@ public final class BrokerCommand {
     @SuppressWarnings("NullAway.Init")
     public BrokerCommand() {}
 
-    /** Which fleet. */
-    static final class Folder {
+    /** Selects the local cluster. */
+    static final class Directory {
         @Option(
                 names = "--data",
                 paramLabel = "DIR",
@@ -51,10 +51,10 @@ public final class BrokerCommand {
         Path data;
 
         @SuppressWarnings("NullAway.Init")
-        Folder() {}
+        Directory() {}
 
-        Fleet fleet() {
-            return Fleet.read(data);
+        LocalCluster cluster() {
+            return LocalCluster.read(data);
         }
     }
 
@@ -62,28 +62,28 @@ public final class BrokerCommand {
             name = "kill",
             description = "Kills a node of the local cluster with SIGKILL (kill -9).",
             mixinStandardHelpOptions = true)
-    int kill(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
-        FleetRun.process(folder.fleet().node(id)).kill();
-        return say("Killed node " + id);
+    int kill(@Parameters(paramLabel = "N") int id, @Mixin Directory directory) {
+        LocalClusterRunner.process(directory.cluster().node(id)).kill();
+        return print("Killed node " + id);
     }
 
     @Command(
             name = "stop",
             description = "Shuts down a node of the local cluster gracefully with SIGTERM.",
             mixinStandardHelpOptions = true)
-    int stop(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
-        FleetRun.process(folder.fleet().node(id)).stop(STOP_TIMEOUT);
-        return say("Stopped node " + id);
+    int stop(@Parameters(paramLabel = "N") int id, @Mixin Directory directory) {
+        LocalClusterRunner.process(directory.cluster().node(id)).stop(STOP_TIMEOUT);
+        return print("Stopped node " + id);
     }
 
     @Command(
             name = "start",
             description = "Starts a stopped node of the local cluster.",
             mixinStandardHelpOptions = true)
-    int start(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
-        NodeProcess process = FleetRun.process(folder.fleet().node(id));
+    int start(@Parameters(paramLabel = "N") int id, @Mixin Directory directory) {
+        NodeProcess process = LocalClusterRunner.process(directory.cluster().node(id));
         process.start();
-        return say(FleetRun.describe(List.of(process)).get(0));
+        return print(LocalClusterRunner.describe(List.of(process)).get(0));
     }
 
     /** Which cluster. */
@@ -103,7 +103,7 @@ public final class BrokerCommand {
         Path clientConfig;
 
         @Mixin
-        Folder folder;
+        Directory directory;
 
         @SuppressWarnings("NullAway.Init")
         Cluster() {}
@@ -111,7 +111,7 @@ public final class BrokerCommand {
         ClusterBrokers brokers() {
             String servers = bootstrap;
             return new ClusterBrokers(ClientFile.read(clientConfig)
-                    .forKafka(servers == null ? folder.fleet().bootstrap() : servers));
+                    .forKafka(servers == null ? directory.cluster().bootstrap() : servers));
         }
     }
 
@@ -123,10 +123,10 @@ public final class BrokerCommand {
             mixinStandardHelpOptions = true)
     int list(@Mixin Cluster cluster) {
         if (cluster.bootstrap == null) {
-            FleetRun.describe(cluster.folder.fleet().nodes().stream()
-                            .map(FleetRun::process)
+            LocalClusterRunner.describe(cluster.directory.cluster().nodes().stream()
+                            .map(LocalClusterRunner::process)
                             .toList())
-                    .forEach(this::say);
+                    .forEach(this::print);
             return 0;
         }
         try (ClusterBrokers brokers = cluster.brokers()) {
@@ -148,7 +148,7 @@ public final class BrokerCommand {
                         broker.toCome(),
                         broker.toLeave());
             }
-            table.takeLines().forEach(this::say);
+            table.takeLines().forEach(this::print);
         }
         return 0;
     }
@@ -165,15 +165,15 @@ public final class BrokerCommand {
         try (ClusterBrokers brokers = cluster.brokers()) {
             brokers.drain(id, !isCancelled);
             if (isCancelled) {
-                return say("Broker " + id + " can lead partitions again");
+                return print("Broker " + id + " can lead partitions again");
             }
             if (ClusterBrokers.await(MOVE_TIMEOUT, () -> brokers.leaders(id) == 0)) {
-                return say("Broker " + id
+                return print("Broker " + id
                         + " leads no partitions; none are assigned to it until you run freshet broker drain --cancel "
                         + id);
             }
-            say("Broker " + id + " still leads " + brokers.leaders(id) + " partitions after " + MOVE_TIMEOUT.toSeconds()
-                    + " s; they will move when other brokers can take them");
+            print("Broker " + id + " still leads " + brokers.leaders(id) + " partitions after "
+                    + MOVE_TIMEOUT.toSeconds() + " s; they will move when other brokers can take them");
             return 1;
         }
     }
@@ -187,9 +187,9 @@ public final class BrokerCommand {
         try (ClusterBrokers brokers = cluster.brokers()) {
             brokers.move(partition, id);
             if (ClusterBrokers.await(MOVE_TIMEOUT, () -> brokers.isLedBy(partition, id))) {
-                return say("Broker " + id + " leads " + partition);
+                return print("Broker " + id + " leads " + partition);
             }
-            say("Broker " + id + " does not lead " + partition + " after " + MOVE_TIMEOUT.toSeconds()
+            print("Broker " + id + " does not lead " + partition + " after " + MOVE_TIMEOUT.toSeconds()
                     + " s; see freshet broker list for its state");
             return 1;
         }
@@ -206,7 +206,7 @@ public final class BrokerCommand {
         }
     }
 
-    private int say(String line) {
+    private int print(String line) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
         out.flush();

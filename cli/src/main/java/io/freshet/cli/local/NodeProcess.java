@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.local;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
@@ -26,15 +26,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * The process of one node, found again by anyone through the file {@code process} beside its configuration: the process's number
- * and when it began, so that a number used anew is never taken for it. Used by one thread at a time.
+ * The process of one node. Any command can find it through the file {@code process} next to its configuration. The file holds the process
+ * id and start time, so a reused id is never mistaken for the node. Used by one thread at a time.
  */
 public final class NodeProcess {
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(3);
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 8;
 
-    private final FleetNode node;
+    private final LocalClusterNode node;
     private final List<String> launcher;
     private final Map<String, String> environment;
 
@@ -42,13 +42,13 @@ public final class NodeProcess {
      * @param launcher runs {@code freshet} in its own process; {@code server FILE} is appended
      * @param environment over the one of this process
      */
-    public NodeProcess(FleetNode node, List<String> launcher, Map<String, String> environment) {
+    public NodeProcess(LocalClusterNode node, List<String> launcher, Map<String, String> environment) {
         this.node = node;
         this.launcher = List.copyOf(launcher);
         this.environment = Map.copyOf(environment);
     }
 
-    public FleetNode node() {
+    public LocalClusterNode node() {
         return node;
     }
 
@@ -165,7 +165,7 @@ public final class NodeProcess {
         }
     }
 
-    /** Whether it says by now that it can serve. */
+    /** Whether the node has reported that it is ready. */
     public boolean isReady() {
         try {
             HttpURLConnection connection = (HttpURLConnection)

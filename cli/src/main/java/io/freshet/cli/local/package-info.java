@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Several nodes on one machine, each a process of its own, for trying out and for tests: {@link io.freshet.command.local.Fleet}
- * says where what is, {@link io.freshet.cli.local.NodeProcess} runs one. Not for production. One thread.
+ * Runs several nodes on one machine as separate processes, for evaluation and tests. {@link io.freshet.command.local.LocalCluster} defines
+ * the layout, and {@link io.freshet.cli.local.NodeProcess} runs a node. Not for production. Single-threaded.
  */
 @NullMarked
 package io.freshet.cli.local;

@@ -21,7 +21,7 @@ public final class NativeCheck {
         if (unpacked == null && allowsExecution(Path.of(temporary))) {
             return;
         }
-        // Each library has settings of its own for another directory, so only loading it tells whether it works.
+        // Each library has its own settings for another directory, so only loading it shows whether it works.
         try {
             Class.forName("com.github.luben.zstd.util.Native").getMethod("load").invoke(null);
             Class.forName("org.rocksdb.RocksDB").getMethod("loadLibrary").invoke(null);

@@ -2,7 +2,7 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.MetadataFormat;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code freshet storage claim}: says whose an object store is, where a start does not decide that by itself. */
+/** {@code freshet storage claim}: sets the owner of an object store when startup does not determine it automatically. */
 @Command(
         name = "claim",
         description = {
@@ -37,7 +37,7 @@ final class ClaimCommand implements Callable<Integer> {
     private static final int COULD_NOT_RUN = 2;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     StoreOption storeOption;

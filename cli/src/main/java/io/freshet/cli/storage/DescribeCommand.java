@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class DescribeCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to describe.")
     String topic;
@@ -36,7 +36,7 @@ final class DescribeCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Option(names = "--partition", paramLabel = "N", defaultValue = "-1", description = "Describe only this partition.")
     int partition;
@@ -48,17 +48,17 @@ final class DescribeCommand implements Callable<Integer> {
     record Described(String topic, String topicId, List<DescribedPartition> partitions) {}
 
     /** A partition and its manifest. */
-    record DescribedPartition(StoragePages.Partition state, List<StreamSegment> segments) {}
+    record DescribedPartition(StorageResponses.Partition state, List<StreamSegment> segments) {}
 
     @Override
     public Integer call() {
-        NodeClient node = new NodeClient(http, login);
-        StoragePages.Topic found = node.topic(topic);
+        NodeClient node = new NodeClient(http, authentication);
+        StorageResponses.Topic found = node.topic(topic);
         print.text(
                 "Topic %s, id %s, %d partitions",
                 found.name(), found.topicId(), found.partitions().size());
         List<DescribedPartition> described = new ArrayList<>();
-        for (StoragePages.Partition state : found.partitions()) {
+        for (StorageResponses.Partition state : found.partitions()) {
             if (partition < 0 || partition == state.partition()) {
                 List<StreamSegment> segments = new ArrayList<>();
                 node.forEachSegment(state.streamId(), state.startOffset(), segment -> segments.add(segment));
@@ -72,7 +72,7 @@ final class DescribeCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void printPartition(StoragePages.Partition state, List<StreamSegment> segments) {
+    private void printPartition(StorageResponses.Partition state, List<StreamSegment> segments) {
         print.text(
                 "Partition %d: stream %d, leader epoch %d, owner %d",
                 state.partition(), state.streamId(), state.leaderEpoch(), state.owner());

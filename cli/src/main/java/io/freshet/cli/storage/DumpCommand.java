@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class DumpCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     StoreOption storeOption;
@@ -111,7 +111,7 @@ final class DumpCommand implements Callable<Integer> {
                                 + " does not contain one; use --bucket URI, --config FILE or --data DIR"));
     }
 
-    /** A file in a folder that is an object store ends like its key; any other name says nothing. */
+    /** In a directory-backed object store, a file's path ends with its key. Any other file name carries no information. */
     private static ObjectName nameOf(Path file) {
         Path full = file.toAbsolutePath().normalize();
         for (int parts : new int[] {3, 4}) {

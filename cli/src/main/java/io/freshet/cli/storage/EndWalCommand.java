@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code freshet storage end-wal SLOT}: gives up the records of a slot that the bucket has lost, and all behind it. It writes a fence or
- * an end, which every broker that takes the WAL over finds, so that none has to be told or started again.
+ * {@code freshet storage end-wal SLOT}: discards the records of a slot (a WAL object) that the bucket has lost, and all later records. It
+ * writes a fence or an end marker that any broker finds when it takes over the WAL, so no broker needs to be notified or restarted.
  */
 @Command(
         name = "end-wal",
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class EndWalCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     StoreOption storeOption;
@@ -56,7 +56,7 @@ final class EndWalCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Option(
             names = "--assume-stopped",
@@ -80,7 +80,7 @@ final class EndWalCommand implements Callable<Integer> {
                 acceptLoss,
                 assumeStopped,
                 walStores.options(),
-                Optional.ofNullable(http).map(address -> new NodeClient(address, login)),
+                Optional.ofNullable(http).map(address -> new NodeClient(address, authentication)),
                 () -> Threads.pause(WalEnding.WATCH));
         try (OpenStore store = OpenStore.open(storeOption.required())) {
             WalEnding.Report report = WalEnding.run(store, key, options);

@@ -2,15 +2,15 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.Fsck;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Rebuild;
 import io.freshet.recovery.RebuiltNode;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.tables.api.TableBrokerKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code freshet storage fsck}: verifies a running node's storage, or builds the metadata of a lost quorum anew. */
+/** {@code freshet storage fsck}: verifies a running node's storage, or rebuilds the metadata of a lost quorum. */
 @Command(
         name = "fsck",
         description = {
@@ -37,7 +37,7 @@ final class FsckCommand implements Callable<Integer> {
     private static final int COULD_NOT_RUN = 2;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     StoreOption storeOption;
@@ -50,7 +50,7 @@ final class FsckCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Mixin
     WalStoreOption walStores;
@@ -138,8 +138,8 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private int verify() {
-        NodeClient node = new NodeClient(http, login);
-        StoragePages.Overview overview = node.overview();
+        NodeClient node = new NodeClient(http, authentication);
+        StorageResponses.Overview overview = node.overview();
         String uri = storeOption.uri().orElse(overview.storageUri());
         try (OpenStore store = OpenStore.open(uri)) {
             Fsck.Report report =

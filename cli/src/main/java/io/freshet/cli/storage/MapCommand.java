@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.TopicMap;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class MapCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Option(
             names = "--file",
@@ -58,7 +58,7 @@ final class MapCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<TopicMap.Entry> entries = entries(new NodeClient(http, login));
+        List<TopicMap.Entry> entries = entries(new NodeClient(http, authentication));
         PrintWriter out = spec.commandLine().getOut();
         if (file == null) {
             out.println(TopicMap.format(entries));
@@ -75,9 +75,9 @@ final class MapCommand implements Callable<Integer> {
         List<TopicMap.Entry> entries = new ArrayList<>();
         for (String name : node.topicNames()) {
             try {
-                StoragePages.Topic topic = node.topic(name);
+                StorageResponses.Topic topic = node.topic(name);
                 Uuid topicId = Uuid.fromString(topic.topicId());
-                for (StoragePages.Partition state : topic.partitions()) {
+                for (StorageResponses.Partition state : topic.partitions()) {
                     long endOffset = Math.max(0, state.committedEndOffset());
                     entries.add(new TopicMap.Entry(state.streamId(), name, state.partition(), topicId, endOffset));
                     unmapped.remove(state.streamId());

@@ -2,13 +2,13 @@
 package io.freshet.cli.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.recovery.NodeStorage;
-import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageResponses;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -29,12 +29,12 @@ final class NodeClient implements NodeStorage {
     private final NodeHttp http;
 
     /** {@code address} is host:port or a URL. */
-    NodeClient(String address, HttpLogin login) {
-        this.http = new NodeHttp(address, login, Duration.ofSeconds(10));
+    NodeClient(String address, HttpAuthenticationOptions authentication) {
+        this.http = new NodeHttp(address, authentication, Duration.ofSeconds(10));
     }
 
-    StoragePages.Overview overview() {
-        return get("", StoragePages.Overview.class);
+    StorageResponses.Overview overview() {
+        return get("", StorageResponses.Overview.class);
     }
 
     /** The topics that the user can describe, including internal ones. */
@@ -49,16 +49,17 @@ final class NodeClient implements NodeStorage {
         }
     }
 
-    StoragePages.Topic topic(String name) {
-        return get("/topics/" + URLEncoder.encode(name, StandardCharsets.UTF_8), StoragePages.Topic.class);
+    StorageResponses.Topic topic(String name) {
+        return get("/topics/" + URLEncoder.encode(name, StandardCharsets.UTF_8), StorageResponses.Topic.class);
     }
 
     @Override
     public void forEachSegment(long streamId, long offset, Consumer<StreamSegment> visitor) {
         long from = offset;
         while (true) {
-            StoragePages.Segments page = get(
-                    "/segments?stream=" + streamId + "&from=" + from + "&limit=" + PAGE, StoragePages.Segments.class);
+            StorageResponses.Segments page = get(
+                    "/segments?stream=" + streamId + "&from=" + from + "&limit=" + PAGE,
+                    StorageResponses.Segments.class);
             page.segments().forEach(visitor);
             if (!page.hasMore()) {
                 return;
@@ -68,10 +69,11 @@ final class NodeClient implements NodeStorage {
     }
 
     @Override
-    public void forEachStream(Consumer<StoragePages.Stream> visitor) {
+    public void forEachStream(Consumer<StorageResponses.Stream> visitor) {
         long after = -1;
         while (true) {
-            StoragePages.Streams page = get("/streams?after=" + after + "&limit=" + PAGE, StoragePages.Streams.class);
+            StorageResponses.Streams page =
+                    get("/streams?after=" + after + "&limit=" + PAGE, StorageResponses.Streams.class);
             page.streams().forEach(visitor);
             if (!page.hasMore() || page.streams().isEmpty()) {
                 return;
@@ -81,8 +83,8 @@ final class NodeClient implements NodeStorage {
     }
 
     @Override
-    public List<StoragePages.Stream> stream(long streamId) {
-        return get("/streams?after=" + (streamId - 1) + "&limit=1", StoragePages.Streams.class).streams().stream()
+    public List<StorageResponses.Stream> stream(long streamId) {
+        return get("/streams?after=" + (streamId - 1) + "&limit=1", StorageResponses.Streams.class).streams().stream()
                 .filter(stream -> stream.streamId() == streamId)
                 .toList();
     }
@@ -91,7 +93,8 @@ final class NodeClient implements NodeStorage {
     public void forEachObjectPage(Consumer<List<LiveObject>> visitor) {
         long after = -1;
         while (true) {
-            StoragePages.Objects page = get("/objects?after=" + after + "&limit=" + PAGE, StoragePages.Objects.class);
+            StorageResponses.Objects page =
+                    get("/objects?after=" + after + "&limit=" + PAGE, StorageResponses.Objects.class);
             if (!page.objects().isEmpty()) {
                 visitor.accept(page.objects());
                 after = page.objects().get(page.objects().size() - 1).objectId();
@@ -103,16 +106,16 @@ final class NodeClient implements NodeStorage {
     }
 
     @Override
-    public List<StoragePages.Wal> wals() {
-        List<StoragePages.Wal> all = new ArrayList<>();
+    public List<StorageResponses.Wal> wals() {
+        List<StorageResponses.Wal> all = new ArrayList<>();
         String after = "";
         while (true) {
-            StoragePages.Wals page = get("/wals?limit=" + PAGE + after, StoragePages.Wals.class);
+            StorageResponses.Wals page = get("/wals?limit=" + PAGE + after, StorageResponses.Wals.class);
             all.addAll(page.wals());
             if (!page.hasMore() || page.wals().isEmpty()) {
                 return all;
             }
-            StoragePages.Wal last = all.get(all.size() - 1);
+            StorageResponses.Wal last = all.get(all.size() - 1);
             after = "&broker=" + last.brokerId() + "&epoch=" + last.brokerEpoch();
         }
     }
@@ -124,7 +127,8 @@ final class NodeClient implements NodeStorage {
             String some = ids.subList(from, Math.min(ids.size(), from + IDS_PER_REQUEST)).stream()
                     .map(String::valueOf)
                     .collect(Collectors.joining(","));
-            states.addAll(get("/known?ids=" + some, StoragePages.Known.class).states());
+            states.addAll(
+                    get("/known?ids=" + some, StorageResponses.Known.class).states());
         }
         return states;
     }

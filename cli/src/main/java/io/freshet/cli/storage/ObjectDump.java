@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.StateBlock;
 import io.freshet.storage.format.BlockEntry;
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints one object. */
 final class ObjectDump {
-    private final Printing print;
+    private final CommandOutput print;
     private final boolean showsRecords;
     private final boolean isTailOnly;
 
-    ObjectDump(Printing print, boolean showsRecords, boolean isTailOnly) {
+    ObjectDump(CommandOutput print, boolean showsRecords, boolean isTailOnly) {
         this.print = print;
         this.showsRecords = showsRecords;
         this.isTailOnly = isTailOnly;
@@ -115,7 +115,7 @@ final class ObjectDump {
         for (int i = 0; i < layout.blocks().size(); i++) {
             BlockEntry entry = layout.blocks().get(i);
             List<BatchSummary> batches = new ArrayList<>();
-            Boolean isSound = null;
+            Boolean isIntact = null;
             if (!isTailOnly) {
                 List<Damage> found = inspector.checkBlock(layout.objectId(), i, entry, (block, batch) -> {
                     if (showsRecords) {
@@ -123,7 +123,7 @@ final class ObjectDump {
                     }
                 });
                 damages.addAll(found);
-                isSound = found.isEmpty();
+                isIntact = found.isEmpty();
             }
             print.text(
                     "  block %d at %d: stream %d, offsets [%d, %d), %d records, %d bytes, CRC %s",
@@ -134,10 +134,10 @@ final class ObjectDump {
                     entry.endOffset(),
                     entry.recordCount(),
                     entry.sizeBytes(),
-                    isSound == null ? "not checked" : isSound ? "ok" : "DAMAGED");
+                    isIntact == null ? "not checked" : isIntact ? "ok" : "DAMAGED");
             batches.forEach(this::printBatch);
             if (print.isJson()) {
-                blocks.add(new Block(entry, isSound, batches));
+                blocks.add(new Block(entry, isIntact, batches));
             }
         }
         return blocks;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.recovery.RecoveryListener;
 import io.freshet.storage.inspect.Finding;
 
 /** Prints progress to standard error and findings to standard output. */
-record RecoveryOutput(Printing print) implements RecoveryListener {
+record RecoveryOutput(CommandOutput print) implements RecoveryListener {
     @Override
     public void progress(String message) {
         print.progress(message);

@@ -2,7 +2,7 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.MetadataFormat.Voter;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(
             names = "--config",

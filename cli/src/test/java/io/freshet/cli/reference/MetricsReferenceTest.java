@@ -4,7 +4,6 @@ package io.freshet.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.MetricGroup;
-import io.freshet.broker.metrics.OwnMeters;
 import io.freshet.broker.metrics.Series;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +71,7 @@ class MetricsReferenceTest {
         assertThat(meters)
                 .filteredOn(meter -> Stream.of("", "_total", "_seconds", "_bytes", "_bytes_total")
                         .noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
-                .as("meters without a row in OwnMeters or in the definition of their feature")
+                .as("meters without a row in FreshetMeters or in the definition of their feature")
                 .isEmpty();
     }
 
@@ -100,7 +99,8 @@ class MetricsReferenceTest {
     }
 
     private static List<Path> productSourceDirectories() throws IOException {
-        try (Stream<Path> modules = Stream.concat(Files.list(Path.of("..")), Files.walk(Path.of("..", "features"), 2))) {
+        try (Stream<Path> modules =
+                Stream.concat(Files.list(Path.of("..")), Files.walk(Path.of("..", "features"), 2))) {
             return modules.filter(module -> !module.endsWith("tests"))
                     .map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)

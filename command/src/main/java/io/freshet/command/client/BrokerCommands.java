@@ -2,7 +2,7 @@
 package io.freshet.command.client;
 
 import io.freshet.broker.peers.CommandResponse;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.rpc.EnvelopeProtocol;
@@ -44,13 +44,13 @@ public final class BrokerCommands {
     }
 
     /** Sends the command once, to the first bootstrap server that accepts a connection. */
-    public <T> T run(Question command, Class<T> resultType) {
+    public <T> T run(PeerRequest command, Class<T> resultType) {
         try (Metrics metrics = new Metrics();
                 NetworkClient client = open(metrics)) {
             Node broker = connect(client);
             ClientRequest request = client.newClientRequest(
                     broker.idString(),
-                    EnvelopeProtocol.OPERATOR_COMMAND.wrap(Question.encode(command)),
+                    EnvelopeProtocol.OPERATOR_COMMAND.wrap(PeerRequest.encode(command)),
                     Time.SYSTEM.milliseconds(),
                     true);
             return read(
@@ -141,7 +141,7 @@ public final class BrokerCommands {
                     ErrorKind.INVALID,
                     "The broker does not support this command (" + envelope.error() + "); upgrade it");
         }
-        CommandResponse response = Question.decode(envelope.responseData(), CommandResponse.class);
+        CommandResponse response = PeerRequest.decode(envelope.responseData(), CommandResponse.class);
         Object result = response.result();
         if (result == null) {
             // The broker has logged an internal error, and a stack trace of this process would add nothing.
@@ -149,6 +149,6 @@ public final class BrokerCommands {
             throw new FreshetException(
                     kind == null || kind == ErrorKind.INTERNAL ? ErrorKind.INDETERMINATE : kind, response.message());
         }
-        return Question.decode(ByteBuffer.wrap(Question.encode(result)), resultType);
+        return PeerRequest.decode(ByteBuffer.wrap(PeerRequest.encode(result)), resultType);
     }
 }

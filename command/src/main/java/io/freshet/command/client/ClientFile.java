@@ -5,7 +5,7 @@ import io.freshet.broker.config.ConfigVariables;
 import io.freshet.common.EditDistance;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class ClientFile {
         if (file == null) {
             return new ClientFile("the client configuration", Map.of());
         }
-        Map<String, String> text = normalize.apply(SavedText.readClientProperties(file));
+        Map<String, String> text = normalize.apply(TextFiles.readClientProperties(file));
         Map<String, String> resolved;
         try {
             resolved = ConfigVariables.resolve(text);

@@ -5,7 +5,7 @@ import io.freshet.common.runtime.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Lets a command end its work when the process is told to stop (SIGTERM, Ctrl-C). */
+/** Lets a command finish its work when the process receives a stop signal (SIGTERM, Ctrl-C). */
 public final class StopSignal implements AutoCloseable {
     private static final long END_SECONDS = 60;
 

@@ -23,7 +23,7 @@ public final class NodeHttp {
     static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final String address;
-    private final HttpLogin login;
+    private final HttpAuthenticationOptions authentication;
     private final HttpClient client;
 
     public record Response(int status, String body) {
@@ -37,10 +37,10 @@ public final class NodeHttp {
     }
 
     /** @param address {@code host:port} or a URL */
-    public NodeHttp(String address, HttpLogin login, Duration connectTimeout) {
+    public NodeHttp(String address, HttpAuthenticationOptions authentication, Duration connectTimeout) {
         this.address = address;
-        this.login = login;
-        this.client = login.client(connectTimeout);
+        this.authentication = authentication;
+        this.client = authentication.client(connectTimeout);
     }
 
     public Response get(String path, Duration timeout) throws IOException {
@@ -49,7 +49,7 @@ public final class NodeHttp {
 
     /** A request with the user's credentials. Throws IllegalArgumentException if the address is malformed. */
     public HttpRequest.Builder request(String path, Duration timeout) {
-        return login.request(address, path).timeout(timeout);
+        return authentication.request(address, path).timeout(timeout);
     }
 
     /** Fails with UNAVAILABLE if the thread is interrupted. */
@@ -68,15 +68,15 @@ public final class NodeHttp {
     public FreshetException unexpectedStatus(ErrorKind kind, String path, Response response) {
         return new FreshetException(
                 kind,
-                "The node at " + HttpLogin.url(address) + " returned HTTP " + response.status + " for " + path + ": "
-                        + response.body);
+                "The node at " + HttpAuthenticationOptions.url(address) + " returned HTTP " + response.status + " for "
+                        + path + ": " + response.body);
     }
 
     /** @param role what the command expects at the address: "broker" or "node" */
     public FreshetException noResponse(String role, Exception cause) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "No response from a " + role + " at " + HttpLogin.url(address) + " (" + cause
+                "No response from a " + role + " at " + HttpAuthenticationOptions.url(address) + " (" + cause
                         + "); specify the host:port of its http.listener with --http",
                 cause);
     }

@@ -44,7 +44,7 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     public TopicDescription describe(String topic) {
-        return answer(admin.describeTopics(List.of(topic)).allTopicNames())
+        return await(admin.describeTopics(List.of(topic)).allTopicNames())
                 .values()
                 .iterator()
                 .next();
@@ -54,18 +54,18 @@ public final class ClusterAdmin implements AutoCloseable {
     public Map<String, String> settings(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         Map<String, String> own = new HashMap<>();
-        answer(admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
+        await(admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .forEach(entry -> own.put(entry.name(), Objects.requireNonNullElse(entry.value(), "")));
         return own;
     }
 
-    /** A setting of a broker; empty if it does not tell. */
+    /** A broker setting; empty if the broker does not report it. */
     public Optional<String> brokerSetting(String name) {
         ConfigResource broker = new ConfigResource(
                 ConfigResource.Type.BROKER, Integer.toString(brokers().get(0)));
         try {
-            ConfigEntry entry = answer(admin.describeConfigs(List.of(broker)).all())
+            ConfigEntry entry = await(admin.describeConfigs(List.of(broker)).all())
                     .values()
                     .iterator()
                     .next()
@@ -78,13 +78,13 @@ public final class ClusterAdmin implements AutoCloseable {
 
     public void create(String topic, int partitions, Map<String, String> settings) {
         NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(settings);
-        answer(admin.createTopics(List.of(wanted)).all());
+        await(admin.createTopics(List.of(wanted)).all());
     }
 
     public void set(String topic, String name, String value) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         AlterConfigOp change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
-        answer(admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all());
+        await(admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all());
     }
 
     /** By partition, where committed records end now. */
@@ -94,14 +94,14 @@ public final class ClusterAdmin implements AutoCloseable {
             wanted.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
         Map<Integer, Long> ends = new HashMap<>();
-        answer(admin.listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+        await(admin.listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
                         .all())
                 .forEach((partition, found) -> ends.put(partition.partition(), found.offset()));
         return ends;
     }
 
     public List<Integer> brokers() {
-        return answer(admin.describeCluster().nodes()).stream()
+        return await(admin.describeCluster().nodes()).stream()
                 .map(Node::id)
                 .sorted()
                 .toList();
@@ -116,7 +116,7 @@ public final class ClusterAdmin implements AutoCloseable {
     /** Of partition 0. It rises when another broker takes over, and when the leader restarts. */
     public int leaderEpoch(String topic) {
         TopicPartition first = new TopicPartition(topic, 0);
-        return answer(admin.listOffsets(Map.of(first, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(5_000))
+        return await(admin.listOffsets(Map.of(first, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(5_000))
                         .partitionResult(first))
                 .leaderEpoch()
                 .orElse(-1);
@@ -124,25 +124,25 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** The addresses of all brokers, as bootstrap servers. */
     public String addresses() {
-        return answer(admin.describeCluster().nodes()).stream()
+        return await(admin.describeCluster().nodes()).stream()
                 .map(node -> Utils.formatAddress(node.host(), node.port()))
                 .collect(Collectors.joining(","));
     }
 
     /** Makes the broker the leader of all partitions, and returns the seconds until it led partition 0. */
-    public double move(String topic, int partitions, int broker, Patience patience) {
+    public double move(String topic, int partitions, int broker, Waiter waiter) {
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             moves.put(new TopicPartition(topic, partition), Optional.of(new NewPartitionReassignment(List.of(broker))));
         }
-        answer(admin.alterPartitionReassignments(moves).all());
-        return patience.await("broker " + broker + " has not become the leader", () -> leader(topic) == broker);
+        await(admin.alterPartitionReassignments(moves).all());
+        return waiter.await("broker " + broker + " has not become the leader", () -> leader(topic) == broker);
     }
 
     /** Also if it is not there any more. */
     public void delete(Collection<String> topics) {
         try {
-            answer(admin.deleteTopics(topics).all());
+            await(admin.deleteTopics(topics).all());
         } catch (FreshetException e) {
             if (e.kind() != ErrorKind.MISSING) {
                 throw e;
@@ -150,7 +150,7 @@ public final class ClusterAdmin implements AutoCloseable {
         }
     }
 
-    private static <T> T answer(KafkaFuture<T> future) {
+    private static <T> T await(KafkaFuture<T> future) {
         try {
             return future.get();
         } catch (ExecutionException e) {

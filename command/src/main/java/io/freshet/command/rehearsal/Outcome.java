@@ -13,15 +13,15 @@ public final class Outcome extends RuntimeException {
     }
 
     public static Outcome failed(String evidence) {
-        return new Outcome(Score.FAILED, evidence);
+        return new Outcome(StepResult.FAILED, evidence);
     }
 
     public static Outcome leftOut(String reason) {
-        return new Outcome(Score.LEFT_OUT, reason);
+        return new Outcome(StepResult.LEFT_OUT, reason);
     }
 
     public boolean isFailure() {
-        return result.equals(Score.FAILED);
+        return result.equals(StepResult.FAILED);
     }
 
     String result() {

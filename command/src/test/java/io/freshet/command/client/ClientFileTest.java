@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +41,7 @@ class ClientFileTest {
     }
 
     private static String header(Path file) {
-        return HttpLogin.of(file).headers().getOrDefault("Authorization", "");
+        return HttpAuthenticationOptions.of(file).headers().getOrDefault("Authorization", "");
     }
 
     private static String basic(String both) {
@@ -128,7 +128,7 @@ class ClientFileTest {
         assertOneLine(() -> header(file("request.timeout.ms=soon")), "request.timeout.ms");
         assertOneLine(() -> header(file(SASL, "sasl.jaas.config=" + PLAIN + "password=a hunter2;")), "cannot parse");
         assertOneLine(() -> header(file("config.providers=x", "config.providers.x.class=Absent")), "Absent");
-        assertOneLine(() -> HttpLogin.of(noTruststore).client(Duration.ofSeconds(1)), "does not exist");
+        assertOneLine(() -> HttpAuthenticationOptions.of(noTruststore).client(Duration.ofSeconds(1)), "does not exist");
         assertOneLine(() -> Admin.create(ClientFile.read(noTruststore).forKafka("127.0.0.1:1")), "does not exist");
         assertOneLine(() -> Admin.create(ClientFile.read(file(SASL)).forKafka("127.0.0.1:1")), "KafkaClient");
     }

@@ -37,7 +37,7 @@ public final class BackingMemory {
     }
 
     /** One holder less; the bytes that the budget gets back now. */
-    public int letGo() {
+    public int releaseHolder() {
         return ended(HOLDERS.decrementAndGet(this));
     }
 

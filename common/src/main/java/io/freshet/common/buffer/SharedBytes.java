@@ -5,9 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes with a reference count. Whoever is handed one keeps the giver's reference untouched unless the parameter is
- * named {@code owned…}; whoever wants to keep it calls {@link #retain()} and later {@link #release()}. The bytes stay
- * unchanged while any reference is held. Safe for use by many threads.
+ * Reference-counted bytes. A callee does not release the caller's reference unless the parameter is named {@code owned…}. To keep the
+ * bytes, it calls {@link #retain()} and later {@link #release()}. The bytes do not change while any reference is held. Thread-safe.
  */
 public interface SharedBytes {
     /** A fresh view whose position..limit are the bytes; valid only while a reference is held. */

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class OnDemandLibraries {
     private static final String DIRECTORY = "table";
 
-    /** A jar on the class path that needs the libraries has this resource, which contains its package name. */
+    /** A jar on the class path that needs the libraries has this resource, which lists its packages. */
     private static final String MARKER = "META-INF/freshet/on-demand-package";
 
     private static final Map<Class<?>, Object> SERVICES = new ConcurrentHashMap<>();
@@ -43,10 +43,20 @@ public final class OnDemandLibraries {
     public static <T> T load(Class<T> service, String purpose) {
         Object loaded = SERVICES.get(service);
         try {
-            return service.cast(loaded != null ? loaded : SERVICES.computeIfAbsent(service, type -> ServiceLoader.load(type, Loader.INSTANCE).iterator().next()));
+            return service.cast(
+                    loaded != null
+                            ? loaded
+                            : SERVICES.computeIfAbsent(
+                                    service,
+                                    type -> ServiceLoader.load(type, Loader.INSTANCE)
+                                            .iterator()
+                                            .next()));
         } catch (NoSuchElementException | ServiceConfigurationError | LinkageError e) {
-            throw new FreshetException(ErrorKind.INVALID, "This server cannot " + purpose + " because libraries are missing (" + e
-                        + "): install the complete distribution, including lib/table", e);
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "This server cannot " + purpose + " because libraries are missing (" + e
+                            + "): install the complete distribution, including lib/table",
+                    e);
         }
     }
 
@@ -64,7 +74,9 @@ public final class OnDemandLibraries {
                 if (marker.openConnection() instanceof JarURLConnection jar) {
                     jars.add(jar.getJarFileURL());
                     try (InputStream text = jar.getInputStream()) {
-                        prefixes.add(new String(text.readAllBytes(), StandardCharsets.UTF_8).strip() + ".");
+                        new String(text.readAllBytes(), StandardCharsets.UTF_8)
+                                .lines()
+                                .forEach(name -> prefixes.add(name + "."));
                     }
                 }
             }

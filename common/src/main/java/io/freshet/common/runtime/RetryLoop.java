@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Retries an asynchronous operation until it succeeds or its {@link Policy} gives up. Attempts never overlap. */
+/** Retries an asynchronous operation until it succeeds or its {@link Policy} allows no more attempts. Attempts never overlap. */
 public final class RetryLoop<T> {
     private final Supplier<CompletableFuture<T>> operation;
     private final Executor executor;

@@ -35,7 +35,7 @@ public final class Threads {
         return thread;
     }
 
-    /** A fixed pool; at most {@code queueLength} tasks wait, further ones are refused by RejectedExecutionException. */
+    /** A fixed pool that queues at most {@code queueLength} tasks and rejects further ones with RejectedExecutionException. */
     public static ExecutorService pool(String name, int threads, int queueLength) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueLength), factory(name));

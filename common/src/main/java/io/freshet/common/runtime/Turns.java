@@ -4,9 +4,9 @@ package io.freshet.common.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts long work of one thread into short turns, after each of which threads that wait for its core go first. Else an event loop that
- * wakes up may wait for a whole time slice of the system, which is milliseconds; Java's priorities have no effect on Linux. Where nobody
- * waits it costs a system call for each turn.
+ * Splits a thread's long-running work into short turns and yields the core after each. Otherwise an event loop that wakes up may wait for a
+ * whole OS time slice, which lasts milliseconds; Java's thread priorities have no effect on Linux. If no thread is waiting, the cost is one
+ * system call per turn.
  */
 public final class Turns {
     private static final long TURN_NANOS = 150_000;
@@ -38,7 +38,7 @@ public final class Turns {
         return previous;
     }
 
-    /** To be called after each small piece of the work, such as a row. */
+    /** Call after each small unit of work, such as a row. */
     public void step() {
         if (++steps % STEPS_PER_LOOK == 0) {
             Turn turn = TURN.get();

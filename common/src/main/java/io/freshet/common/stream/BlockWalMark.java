@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Which block WAL a broker writes, and how new it is. The quorum keeps the newest one that it was told of each broker: a
- * device that falls behind it is an older copy.
+ * The identity and progress of a broker's block WAL. The quorum stores the latest mark that each broker has reported; a device that is
+ * behind it is an older copy.
  *
- * @param walId drawn when the WAL was formatted
- * @param generation grows with each start that uses the WAL, before the quorum hears of that start ({@link #nextStart}), and by one with
- *     each opening of the lane
+ * @param walId generated when the WAL was formatted
+ * @param generation increases with each startup that uses the WAL, before that startup is reported to the quorum ({@link #nextStart}), and
+ *     by one each time the WAL is opened
  * @param groupLsn a group that begins at this LSN is durable; −1 if none is known
- * @param isEmpty whether the WAL holds nothing that is not in objects, and takes no records: it may be lost
+ * @param isEmpty whether all of the WAL's records are in objects and it accepts no more, so that losing it is safe
  */
 public record BlockWalMark(UUID walId, long generation, long groupLsn, boolean isEmpty) {
     /** No group is known. */
@@ -20,7 +20,7 @@ public record BlockWalMark(UUID walId, long generation, long groupLsn, boolean i
 
     private static final String EMPTY = "empty";
 
-    /** More than the openings of one start, in which a failed lane may be opened anew. */
+    /** Leaves room for all the times that a failed WAL may be reopened during one run. */
     private static final int START_BITS = 16;
 
     /** More than the starts that can follow one another without one that the quorum hears of. */
@@ -44,12 +44,12 @@ public record BlockWalMark(UUID walId, long generation, long groupLsn, boolean i
         return new BlockWalMark(walId, newGeneration, groupLsn, isEmpty);
     }
 
-    /** The same WAL once everything that it held is in objects, or was given up. */
+    /** The same WAL after all of its records have been uploaded or discarded. */
     public BlockWalMark emptied() {
         return new BlockWalMark(walId, generation, groupLsn, true);
     }
 
-    /** The word by which operators give up this WAL as it is; it fits no later start. */
+    /** The confirmation string with which an operator discards this WAL in its current state. It does not match after a later startup. */
     public String word() {
         return walId + ":" + generation;
     }

@@ -2,14 +2,14 @@
 package io.freshet.common.stream;
 
 /**
- * Eras of a partition's leader epochs. A leader epoch grows by one with each owner and each restart of an owner; the next owner needs what
- * the one before acknowledged. An unclean election breaks with that: it gives up what only a dead broker's WAL holds, and begins a new era,
- * of which the first epoch is a multiple of {@value #SIZE}. So a WAL record and the partition's present leader epoch say by themselves
- * whether the record was given up, wherever its WAL has been meanwhile and whether or not anything was written since. To clients and
- * to older nodes these are leader epochs like any others.
+ * Divides a partition's leader epochs into eras. The leader epoch increases by one with each new or restarted owner, and each owner needs
+ * the records that the previous one acknowledged. An unclean election is the exception: it discards records stored only in a dead broker's
+ * WAL and starts a new era, whose first epoch is a multiple of {@value #SIZE}. A WAL record and the partition's current leader epoch are
+ * therefore enough to determine whether the record was discarded, regardless of where its WAL has been or whether anything was written
+ * since. Clients and older nodes see ordinary leader epochs.
  *
- * <p>The upper half of an era is for partitions whose metadata was lost and built again from a bucket: nobody knows then which elections there
- * were, so nothing counts as given up.
+ * <p>The upper half of an era is for partitions whose metadata was lost and rebuilt from a bucket. Their election history is unknown, so no
+ * records count as discarded.
  */
 public final class LeaderEras {
     /** Leader epochs of one era. */
@@ -34,12 +34,12 @@ public final class LeaderEras {
         return (leaderEpoch / SIZE + 1) * SIZE;
     }
 
-    /** Under {@code leaderEpoch}, records of epochs below this one that only a broker's own WAL holds are given up. */
+    /** Under {@code leaderEpoch}, records of epochs below the returned one are discarded if they are stored only in a broker's own WAL. */
     public static int firstValid(int leaderEpoch) {
         return leaderEpoch % SIZE < HALF ? leaderEpoch - leaderEpoch % SIZE : 0;
     }
 
-    /** A leader epoch to go on with when {@code seen} is the greatest that is known, and WALs may hold records of greater ones. */
+    /** The leader epoch to continue with when {@code seen} is the highest known one and WALs may contain records of higher ones. */
     public static int afterLoss(int seen) {
         return hasNext(seen) ? next(seen) + HALF : Math.max(seen, LAST * SIZE + HALF);
     }

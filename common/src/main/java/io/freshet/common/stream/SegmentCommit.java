@@ -2,9 +2,9 @@
 package io.freshet.common.stream;
 
 /**
- * A segment that an upload wants to add to its stream's manifest.
+ * A segment that an upload adds to its stream's manifest.
  *
  * @param segment the segment; its start must equal the manifest's end
- * @param leaderEpoch the ownership under which the uploader holds the stream; an older one is refused (FENCED)
+ * @param leaderEpoch the epoch under which the uploader owns the stream; a stale one is rejected (FENCED)
  */
 public record SegmentCommit(StreamSegment segment, int leaderEpoch) {}

@@ -4,13 +4,12 @@ package io.freshet.common.stream;
 import java.util.List;
 
 /**
- * What a compaction wants to commit: per stream, {@code removed} segments that follow one another give way to {@code inserted}
- * ones that cover the same offsets. It is a compare-and-swap for each stream: if one of its removed segments is not in the
- * manifest exactly as named, nothing of that stream changes.
+ * The commit of a compaction: in each stream, consecutive {@code removed} segments are replaced by {@code inserted} ones that cover the
+ * same offsets. It is a compare-and-swap per stream: if a removed segment does not match the manifest exactly, that stream is unchanged.
  *
- * @param brokerId who did the work
- * @param brokerEpoch its registration; an older one is refused (FENCED)
- * @param objects the new objects, already durable, that the inserted segments name
+ * @param brokerId the broker that ran the compaction
+ * @param brokerEpoch its registration; a stale one is rejected (FENCED)
+ * @param objects the new, already durable objects that the inserted segments reference
  * @param removed segments as read from the manifests, sorted by stream id and start offset
  * @param inserted their replacements, sorted alike
  */

@@ -5,14 +5,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Which object store a cluster uses. The store says it itself, each broker tells it when it registers, and the quorum keeps it: so a
- * folder that is there because a volume is not is not taken for the store, however new the cluster is.
+ * Identifies a cluster's object store. The mark is saved in the store, reported by each broker at registration, and kept by the quorum. The
+ * directory left by a missing volume is therefore not mistaken for the store, even in a new cluster.
  *
- * @param storeId drawn when a cluster claimed the store; a copy has the same
- * @param wordMs when an operator handed the store to the cluster by word, in ms since 1970; 0 if nobody did
+ * @param storeId generated when a cluster claimed the store; a copy has the same id
+ * @param wordMs when an operator assigned the store to the cluster with explicit confirmation, in ms since 1970; 0 if never
  */
 public record StoreMark(UUID storeId, long wordMs) {
-    /** Whether a cluster that used the store {@code known} may go on with this one: it is the same, or an operator has said so since. */
+    /**
+     * Whether a cluster that used the store {@code known} may continue with this one: it is the same, or an operator has since confirmed
+     * it.
+     */
     public boolean mayFollow(StoreMark known) {
         return storeId.equals(known.storeId) || wordMs > known.wordMs;
     }

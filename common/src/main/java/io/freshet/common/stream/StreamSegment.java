@@ -9,8 +9,8 @@ package io.freshet.common.stream;
  * @param endOffset last offset, exclusive
  * @param objectId the object that holds the bytes
  * @param sizeBytes size of the segment's record batches
- * @param minTimestampMs least record-batch base timestamp, −1 if none
- * @param maxTimestampMs greatest record timestamp, −1 if none
+ * @param minTimestampMs minimum record-batch base timestamp, −1 if none
+ * @param maxTimestampMs maximum record timestamp, −1 if none
  */
 public record StreamSegment(
         long streamId,

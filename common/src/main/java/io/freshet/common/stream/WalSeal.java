@@ -4,7 +4,7 @@ package io.freshet.common.stream;
 import java.util.Map;
 
 /**
- * The statement that an S3 WAL of a dead or fenced process ends. It is made once: a second seal of the same WAL must say the same.
+ * Marks the end of the S3 WAL of a dead or fenced process. A seal is final: a second seal of the same WAL must be identical.
  *
  * @param brokerId the WAL's owner
  * @param brokerEpoch the owner's registration

@@ -20,7 +20,7 @@ class RetryLoopTest {
     private final List<Integer> failures = new ArrayList<>();
 
     @Test
-    void failedAndThrowingAttemptsAreRetriedWhenThePolicySaysSo() {
+    void failedAndThrowingAttemptsAreRetriedWhenThePolicyAllowsIt() {
         CompletableFuture<String> result = RetryLoop.run(
                 () -> switch (failures.size()) {
                     case 0 -> CompletableFuture.failedFuture(DOWN);

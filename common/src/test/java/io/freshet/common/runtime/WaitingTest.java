@@ -18,37 +18,37 @@ import org.junit.jupiter.api.Test;
 class WaitingTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final Queue<CompletableFuture<String>> answers = new ArrayDeque<>();
+    private final Queue<CompletableFuture<String>> responses = new ArrayDeque<>();
 
     private void failing(ErrorKind... kinds) {
         for (ErrorKind kind : kinds) {
-            answers.add(CompletableFuture.failedFuture(new FreshetException(kind, kind.name())));
+            responses.add(CompletableFuture.failedFuture(new FreshetException(kind, kind.name())));
         }
     }
 
     @Test
     void triesAgainWhatTheQuorumCouldNotTakeOrMayHaveTaken() {
         failing(ErrorKind.UNAVAILABLE, ErrorKind.INDETERMINATE);
-        answers.add(CompletableFuture.completedFuture("registered"));
-        assertThat(Waiting.onTries("it", 3, LONG, () -> answers.remove())).isEqualTo("registered");
+        responses.add(CompletableFuture.completedFuture("registered"));
+        assertThat(Waiting.onTries("it", 3, LONG, () -> responses.remove())).isEqualTo("registered");
     }
 
     @Test
-    void givesUpAfterTheLastTry() {
+    void failsAfterTheLastTry() {
         failing(ErrorKind.UNAVAILABLE, ErrorKind.UNAVAILABLE, ErrorKind.UNAVAILABLE);
-        assertThatThrownBy(() -> Waiting.onTries("it", 2, LONG, () -> answers.remove()))
+        assertThatThrownBy(() -> Waiting.onTries("it", 2, LONG, () -> responses.remove()))
                 .hasMessageContaining("UNAVAILABLE");
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
-    void givesUpAtOnceWhenNoTryCanHelp() {
+    void failsAtOnceWhenNoTryCanHelp() {
         for (ErrorKind kind : List.of(ErrorKind.FENCED, ErrorKind.INVALID)) {
-            answers.clear();
+            responses.clear();
             failing(kind, kind);
-            assertThatThrownBy(() -> Waiting.onTries("it", 5, LONG, () -> answers.remove()))
+            assertThatThrownBy(() -> Waiting.onTries("it", 5, LONG, () -> responses.remove()))
                     .hasMessageContaining(kind.name());
-            assertThat(answers).hasSize(1);
+            assertThat(responses).hasSize(1);
         }
     }
 

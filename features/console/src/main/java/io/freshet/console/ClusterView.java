@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Peers.Answers;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.Peers.Responses;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
@@ -12,21 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.image.MetadataImage;
 
 /**
- * What the brokers have said lately, asked for again while somebody looks. Safe for use by many threads.
+ * The latest reports of the brokers, refreshed while the console is in use. Thread-safe.
  *
- * <p>A visitor who wants a page at once, by {@code soon=true}, gets what is there within a moment, and asks again for the rest.
+ * <p>A request with {@code soon=true} returns what is available after a short wait, and the client requests the rest later.
  */
 final class ClusterView {
-    /** People do not notice it, and a cluster of usual size has answered by then. */
+    /** Too short for users to notice, but long enough for a cluster of typical size to respond. */
     private static final long MOMENT_MS = 50;
 
     private final MetadataNode metadata;
     private final Peers peers;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final Remembered<Answers<NodeFacts.Status>> status;
-    private final Remembered<Answers<NodeFacts.Topics>> topics;
-    private final Remembered<Answers<NodeFacts.Groups>> groups;
+    private final CachedResponse<Responses<NodeReports.Status>> status;
+    private final CachedResponse<Responses<NodeReports.Topics>> topics;
+    private final CachedResponse<Responses<NodeReports.Groups>> groups;
     private final GroupTrends trends;
 
     ClusterView(MetadataNode metadata, Peers peers, Clock clock, Scheduler scheduler) {
@@ -35,15 +35,15 @@ final class ClusterView {
         this.clock = clock;
         this.scheduler = scheduler;
         this.trends = new GroupTrends(clock);
-        this.status =
-                new Remembered<>(() -> peers.askAll(Question.about(NodeAnswers.STATUS), NodeFacts.Status.class), clock);
-        this.topics =
-                new Remembered<>(() -> peers.askAll(Question.about(NodeAnswers.TOPICS), NodeFacts.Topics.class), clock);
-        this.groups = new Remembered<>(
-                () -> peers.askAll(Question.about(NodeAnswers.GROUPS), NodeFacts.Groups.class)
-                        .thenApply(answers -> {
-                            trends.take(answers.byBroker().values());
-                            return answers;
+        this.status = new CachedResponse<>(
+                () -> peers.queryAll(PeerRequest.about(NodeRequestHandler.STATUS), NodeReports.Status.class), clock);
+        this.topics = new CachedResponse<>(
+                () -> peers.queryAll(PeerRequest.about(NodeRequestHandler.TOPICS), NodeReports.Topics.class), clock);
+        this.groups = new CachedResponse<>(
+                () -> peers.queryAll(PeerRequest.about(NodeRequestHandler.GROUPS), NodeReports.Groups.class)
+                        .thenApply(responses -> {
+                            trends.take(responses.byBroker().values());
+                            return responses;
                         }),
                 clock);
     }
@@ -64,31 +64,31 @@ final class ClusterView {
         return clock.wallMs();
     }
 
-    /** What was asked: all of it, or {@link #soon} if the page's parameters say so. */
-    <T> CompletableFuture<Answers<T>> as(Map<String, String> parameters, CompletableFuture<Answers<T>> asked) {
-        return Boolean.parseBoolean(parameters.get("soon")) ? soon(asked) : asked;
+    /** Returns the complete responses, or applies {@link #soon} if the query parameters request it. */
+    <T> CompletableFuture<Responses<T>> as(Map<String, String> parameters, CompletableFuture<Responses<T>> requested) {
+        return Boolean.parseBoolean(parameters.get("soon")) ? soon(requested) : requested;
     }
 
-    /** None of the answers if they are not there within a moment; they will be remembered when they come. */
-    <T> CompletableFuture<Answers<T>> soon(CompletableFuture<Answers<T>> asked) {
-        if (asked.isDone()) {
-            return asked;
+    /** Returns no responses if they do not arrive after a short wait. They are still cached when they arrive. */
+    <T> CompletableFuture<Responses<T>> soon(CompletableFuture<Responses<T>> requested) {
+        if (requested.isDone()) {
+            return requested;
         }
-        CompletableFuture<Answers<T>> soon = asked.copy();
-        Scheduler.Cancellable patience = scheduler.schedule(MOMENT_MS, () -> soon.complete(Answers.none()));
-        soon.whenComplete((value, error) -> patience.cancel());
+        CompletableFuture<Responses<T>> soon = requested.copy();
+        Scheduler.Cancellable timeout = scheduler.schedule(MOMENT_MS, () -> soon.complete(Responses.none()));
+        soon.whenComplete((value, error) -> timeout.cancel());
         return soon;
     }
 
-    CompletableFuture<Answers<NodeFacts.Status>> status() {
+    CompletableFuture<Responses<NodeReports.Status>> status() {
         return status.get();
     }
 
-    CompletableFuture<Answers<NodeFacts.Topics>> topics() {
+    CompletableFuture<Responses<NodeReports.Topics>> topics() {
         return topics.get();
     }
 
-    CompletableFuture<Answers<NodeFacts.Groups>> groups() {
+    CompletableFuture<Responses<NodeReports.Groups>> groups() {
         return groups.get();
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
@@ -27,24 +27,28 @@ import org.apache.kafka.server.config.ServerLogConfigs;
 
 /** Connects the console's endpoints to their data, on this broker and on others. No thread runs before the first request. */
 final class ConsoleFeature implements Feature {
-/** Of each pool: one builds responses, the other looks up their data for this broker and for others. */
+    /** Of each pool: one builds responses, the other looks up their data for this broker and for others. */
     private static final int THREADS = 2;
 
     private static final int QUEUE = 256;
 
     private final FeatureContext context;
- private final OpenedParts opened = new OpenedParts();
+    private final OpenedParts opened = new OpenedParts();
 
- ConsoleFeature(FeatureContext context) { this.context = context; }
+    ConsoleFeature(FeatureContext context) {
+        this.context = context;
+    }
 
- @Override public void onServing(BrokerStatus status) {
+    @Override
+    public void onServing(BrokerStatus status) {
         ExecutorService responses = pool("freshet-console-pages");
-        NodeAnswers answers = opened.add("console answers", nodeAnswers(status, pool("freshet-console-answers")));
-        answers.addTo(context.endpoints().questions());
-        new ClusterPages(
-                        new ClusterPages.Sources(
+        NodeRequestHandler handler =
+                opened.add("console answers", nodeRequestHandler(status, pool("freshet-console-answers")));
+        handler.addTo(context.endpoints().peerRequests());
+        new ClusterEndpoints(
+                        new ClusterEndpoints.Sources(
                                 context.metadata(),
-                                answers,
+                                handler,
                                 context.cluster().peers(),
                                 opened.add(
                                         "console sender",
@@ -58,7 +62,7 @@ final class ConsoleFeature implements Feature {
                                 status.quorum(),
                                 context.config().nodeId(),
                                 status.bootstrap(),
-                                context.endpoints().rights() != Rights.ALL,
+                                context.endpoints().permissions() != Permissions.ALL,
                                 isCatalogOpen(),
                                 RegistryAccess.of(context.config()).allows(false),
                                 this::isZoneRouting,
@@ -88,19 +92,19 @@ final class ConsoleFeature implements Feature {
         return pool;
     }
 
-    private NodeAnswers nodeAnswers(BrokerStatus status, ExecutorService executor) {
+    private NodeRequestHandler nodeRequestHandler(BrokerStatus status, ExecutorService executor) {
         FeatureContext.Topics topics = context.topics();
-        return NodeAnswers.start(
-                new NodeAnswers.Sources(
+        return NodeRequestHandler.start(
+                new NodeRequestHandler.Sources(
                         context.config().nodeId(),
                         context.metadata(),
                         topics.partitions()::open,
                         topics.partitions()::log,
                         topics.traffic()::all,
-                        topics.lags()::ask,
-                       status.clients(),
-                       status.problems(),
-                       status.expressStores(),
+                        topics.lags()::query,
+                        status.clients(),
+                        status.problems(),
+                        status.expressStores(),
                         this::payloads,
                         topics.holdsLease(),
                         context.services().meters(),
@@ -136,5 +140,8 @@ final class ConsoleFeature implements Feature {
         return new Payloads(topic, source, RecordTexts::load, false);
     }
 
-@Override public void close() { opened.close(); }
+    @Override
+    public void close() {
+        opened.close();
+    }
 }

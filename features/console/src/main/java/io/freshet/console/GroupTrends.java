@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 
-/** Whether groups catch up: compares their lag with that of up to two minutes ago, while somebody looks. Safe for use by many threads. */
+/**
+ * Detects whether groups are catching up, by comparing their lag with that of up to two minutes ago. Samples are taken only while the
+ * console is in use. Thread-safe.
+ */
 final class GroupTrends {
     private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final long LEAST_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int KEPT = 12;
 
     private final Clock clock;
@@ -26,10 +29,10 @@ final class GroupTrends {
 
     private record Seen(long atNs, Map<String, Long> records) {}
 
-    synchronized void take(Collection<NodeFacts.Groups> answers) {
+    synchronized void take(Collection<NodeReports.Groups> responses) {
         long nowNs = clock.nanoTime();
         Map<String, Long> records = new HashMap<>();
-        answers.forEach(answer -> answer.groups().forEach(group -> records.put(group.group(), group.records())));
+        responses.forEach(response -> response.groups().forEach(group -> records.put(group.group(), group.records())));
         while (!seen.isEmpty() && (seen.size() >= KEPT || nowNs - seen.getFirst().atNs > MEMORY_NS)) {
             seen.removeFirst();
         }
@@ -45,7 +48,7 @@ final class GroupTrends {
         Long now = newest.records.get(group.group());
         for (Seen before : seen) {
             Long then = before.records.get(group.group());
-            if (now != null && then != null && newest.atNs - before.atNs >= LEAST_NS) {
+            if (now != null && then != null && newest.atNs - before.atNs >= MIN_NS) {
                 return OptionalDouble.of((now - then) * 1e9 / (newest.atNs - before.atNs));
             }
         }

@@ -11,21 +11,21 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * One page of a long list, sorted and cut here: what goes to the browser does not grow with the cluster.
+ * One page of a long list. The server sorts and paginates, so that the response size does not grow with the cluster.
  *
- * @param total rows that the filter lets through
- * @param page of this one, from 1
- * @param silent brokers whose part is missing, and why
- * @param isPartial whether brokers are still being asked: the next request, moments later, knows more
+ * @param total the number of rows that match the filter
+ * @param page the page number, starting at 1
+ * @param silent the brokers whose data is missing, with the reason
+ * @param isPartial whether requests to brokers are still in flight, so that a later request returns more
  */
 record Listing<T>(List<T> rows, int total, int page, int pages, Map<Integer, String> silent, boolean isPartial) {
     static final int ROWS = 100;
 
     /**
-     * The page that a URL's parameters ask for: {@code filter} is a part of the name, {@code sort} one of {@code orders}, a minus before it
-     * turns it round, {@code page} counts from 1.
+     * Returns the page that the query parameters select: {@code filter} is a substring of the name, {@code sort} is one of {@code orders},
+     * reversed by a leading minus, and {@code page} starts at 1.
      *
-     * @throws FreshetException INVALID for an order or a page that is none
+     * @throws FreshetException INVALID for an unknown order or an invalid page number
      */
     static <T> Listing<T> of(
             List<T> all,

@@ -26,11 +26,11 @@ final class LiveShare {
         return of(counts, query.hasFilter() ? FILTERED : query.limit());
     }
 
-    /** The greatest share with which the sum of {@code counts}, each cut to it, is at most {@code most}; 1 at least. */
-    static long of(long[] counts, long most) {
+    /** The maximum share such that the sum of {@code counts}, each capped at the share, does not exceed {@code max}; at least 1. */
+    static long of(long[] counts, long max) {
         long[] sorted = counts.clone();
         Arrays.sort(sorted);
-        long left = most;
+        long left = max;
         for (int i = 0; i < sorted.length; i++) {
             long share = left / (sorted.length - i);
             if (sorted[i] > share) {
@@ -38,6 +38,6 @@ final class LiveShare {
             }
             left -= sorted[i];
         }
-        return Math.max(1, most);
+        return Math.max(1, max);
     }
 }

@@ -21,16 +21,16 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has happened lately: to the cluster, as the metadata log tells every node, and to this broker's own parts. The newest {@link #KEPT} of
- * each. Safe for use by many threads.
+ * Recent events of the cluster, taken from the metadata log, and of this broker's components. Retains the latest {@link #KEPT} of each.
+ * Thread-safe.
  */
 final class NodeEvents implements MetadataNode.ImageListener {
     static final int KEPT = 200;
 
     private final int nodeId;
     private final Clock clock;
-    private final Deque<NodeFacts.Event> ofCluster = new ArrayDeque<>();
-    private final Deque<NodeFacts.Event> ofNode = new ArrayDeque<>();
+    private final Deque<NodeReports.Event> ofCluster = new ArrayDeque<>();
+    private final Deque<NodeReports.Event> ofNode = new ArrayDeque<>();
     private Set<String> complaints = Set.of();
     private boolean isFirst = true;
 
@@ -39,11 +39,11 @@ final class NodeEvents implements MetadataNode.ImageListener {
         this.clock = clock;
     }
 
-    synchronized List<NodeFacts.Event> ofCluster() {
+    synchronized List<NodeReports.Event> ofCluster() {
         return new ArrayList<>(ofCluster);
     }
 
-    synchronized List<NodeFacts.Event> ofNode() {
+    synchronized List<NodeReports.Event> ofNode() {
         return new ArrayList<>(ofNode);
     }
 
@@ -136,14 +136,14 @@ final class NodeEvents implements MetadataNode.ImageListener {
     }
 
     private void addTopic(long atMs, String topic, String what) {
-        add(ofCluster, new NodeFacts.Event(atMs, nodeId, "note", "Topic " + topic + " " + what, topic));
+        add(ofCluster, new NodeReports.Event(atMs, nodeId, "note", "Topic " + topic + " " + what, topic));
     }
 
-    private void add(Deque<NodeFacts.Event> to, long atMs, String level, String text) {
-        add(to, new NodeFacts.Event(atMs, nodeId, level, text, null));
+    private void add(Deque<NodeReports.Event> to, long atMs, String level, String text) {
+        add(to, new NodeReports.Event(atMs, nodeId, level, text, null));
     }
 
-    private static void add(Deque<NodeFacts.Event> to, NodeFacts.Event event) {
+    private static void add(Deque<NodeReports.Event> to, NodeReports.Event event) {
         to.addLast(event);
         if (to.size() > KEPT) {
             to.removeFirst();

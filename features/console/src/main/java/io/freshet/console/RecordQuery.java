@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which records of a topic somebody wants to see; as parameters of a URL, and between brokers.
+ * A query for records of a topic, passed as URL parameters and between brokers.
  *
- * @param start where to begin in partitions that {@code at} does not name
+ * @param start the start position in partitions that are not in {@code at}
  * @param startValue the offset or the time in milliseconds, if {@code start} needs one
- * @param at where to go on, by partition; in a search backwards the end of what comes next
- * @param limit the most rows
- * @param maxBytes of a key, a value or a header that are shown; fewer where many rows are
- * @param filters by the part of a record that they apply to
- * @param isLatest whether to leave out what there is no room for, so that a live view keeps up however much is written
+ * @param at the position to continue from, by partition; in a backward search, the end of the next range
+ * @param limit the maximum number of rows
+ * @param maxBytes the maximum displayed size of a key, value or header; reduced if there are many rows
+ * @param filters keyed by the part of a record that they apply to
+ * @param isLatest whether to skip records that do not fit, so that a live view keeps up at any throughput
  */
 record RecordQuery(
         String topic,

@@ -2,9 +2,9 @@
 package io.freshet.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.http.Viewer;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.http.HttpPermissions;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.quota.UserQuotas;
 import io.freshet.common.EditDistance;
 import io.freshet.common.ErrorKind;
@@ -116,22 +116,22 @@ public final class RecordSender implements AutoCloseable {
      * The route has checked the {@code Write} permission. Fails with DENIED for an internal topic or one that the user may not create, INVALID
      * for a malformed record, THROTTLED over a quota, and UNAVAILABLE if the record may not have been written.
      */
-    CompletableFuture<Sent> send(String topic, byte[] json, Viewer viewer, UserQuotas quotas) {
+    CompletableFuture<Sent> send(String topic, byte[] json, HttpPermissions permissions, UserQuotas quotas) {
         if (Topic.isInternal(topic)) {
             throw new FreshetException(ErrorKind.DENIED, topic + " is an internal topic; only brokers can write to it");
         }
-        Caller caller = Objects.requireNonNull(viewer.caller(), "the route requires authentication");
-        return CompletableFuture.supplyAsync(() -> send(topic, parse(json), viewer, quotas), thread)
+        Caller caller = Objects.requireNonNull(permissions.caller(), "the route requires authentication");
+        return CompletableFuture.supplyAsync(() -> send(topic, parse(json), permissions, quotas), thread)
                 .thenCompose(result -> result)
                 .thenApply(sent -> {
-                    Audit.changed(
+                    AuditLog.changed(
                             caller, "wrote a record to " + topic + "-" + sent.partition + " at offset " + sent.offset);
                     return sent;
                 });
     }
 
     /** Checks immediately before it sends: the topic may have been deleted while the request was queued. */
-    private CompletableFuture<Sent> send(String topic, Given given, Viewer viewer, UserQuotas quotas) {
+    private CompletableFuture<Sent> send(String topic, Given given, HttpPermissions permissions, UserQuotas quotas) {
         TopicImage existing = metadata.image().topics().getTopic(topic);
         int partitions =
                 existing == null ? defaultPartitions : existing.partitions().size();
@@ -144,16 +144,16 @@ public final class RecordSender implements AutoCloseable {
         ProducerRecord<byte[], byte[]> record = record(topic, given);
         quotas.requireProduce();
         if (existing == null) {
-            admitCreation(topic, viewer, quotas);
+            admitCreation(topic, permissions, quotas);
         }
         quotas.produced(sizeBytes(record));
         return send(record);
     }
 
     /** The producer makes the broker create a missing topic, if {@code auto.create.topics.enable} allows it. */
-    private void admitCreation(String topic, Viewer viewer, UserQuotas quotas) {
-        if (!viewer.seesCluster(AclOperation.CREATE)) {
-            viewer.require(AclOperation.CREATE, ResourceType.TOPIC, topic);
+    private void admitCreation(String topic, HttpPermissions permissions, UserQuotas quotas) {
+        if (!permissions.seesCluster(AclOperation.CREATE)) {
+            permissions.require(AclOperation.CREATE, ResourceType.TOPIC, topic);
         }
         try {
             Topic.validate(topic);
@@ -161,7 +161,8 @@ public final class RecordSender implements AutoCloseable {
             throw new FreshetException(ErrorKind.INVALID, String.valueOf(e.getMessage()), e);
         }
         quotas.createPartitions(defaultPartitions);
-        Audit.changed(Objects.requireNonNull(viewer.caller()), "requested the automatic creation of topic " + topic);
+        AuditLog.changed(
+                Objects.requireNonNull(permissions.caller()), "requested the automatic creation of topic " + topic);
     }
 
     static Given parse(byte[] json) {
@@ -169,14 +170,14 @@ public final class RecordSender implements AutoCloseable {
                 "The body must be a JSON object such as {\"key\": {\"text\": \"k\"}, \"value\": {\"base64\": \"AAEC\"}}";
         Given given;
         try {
-            given = Question.decode(ByteBuffer.wrap(json), Given.class);
+            given = PeerRequest.decode(ByteBuffer.wrap(json), Given.class);
         } catch (FreshetException e) {
             throw new FreshetException(ErrorKind.INVALID, expected, e);
         }
         if (given == null) {
             throw new FreshetException(ErrorKind.INVALID, expected);
         }
-        JsonNode body = Question.decode(ByteBuffer.wrap(json), JsonNode.class);
+        JsonNode body = PeerRequest.decode(ByteBuffer.wrap(json), JsonNode.class);
         checkFields(body, List.of("value"), List.of("partition", "key", "headers"));
         List<JsonNode> parts = new ArrayList<>(List.of(body.path("key"), body.path("value")));
         for (JsonNode header : body.path("headers")) {
@@ -261,18 +262,18 @@ public final class RecordSender implements AutoCloseable {
                 if (error == null) {
                     sent.complete(new Sent(written.partition(), written.offset()));
                 } else {
-                    sent.completeExceptionally(refusal(error));
+                    sent.completeExceptionally(rejection(error));
                 }
             });
         } catch (KafkaException | IllegalArgumentException e) {
-            sent.completeExceptionally(refusal(e));
+            sent.completeExceptionally(rejection(e));
         } finally {
             producer.close(Duration.ofMillis(TIMEOUT_MS));
         }
         return sent;
     }
 
-    private static FreshetException refusal(Exception error) {
+    private static FreshetException rejection(Exception error) {
         return error instanceof RetriableException
                 ? new FreshetException(
                         ErrorKind.UNAVAILABLE,

@@ -41,7 +41,7 @@ final class SearchSlots {
             }
         }
         CompletableFuture<T> result = turn.thenCompose(granted -> search.get());
-        // A copy, so that a caller who gives up neither frees the slot early nor keeps it from being freed.
+        // Return a copy, so that a caller that abandons it neither frees the slot early nor prevents its release.
         return result.whenComplete((value, error) -> release()).copy();
     }
 

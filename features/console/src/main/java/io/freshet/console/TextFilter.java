@@ -15,7 +15,7 @@ final class TextFilter {
         }
     }
 
-    /** Converts each code point by itself: {@link String#toLowerCase} takes quadratic time for texts with certain letters. */
+    /** Converts each code point separately, because {@link String#toLowerCase} takes quadratic time for text with certain letters. */
     static String lower(String text) {
         StringBuilder lower = new StringBuilder(text.length());
         text.codePoints().forEach(point -> lower.appendCodePoint(Character.toLowerCase(point)));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the web console shows, as JSON under {@code /api}: {@link io.freshet.console.ClusterPages} answers on any node for the whole
- * cluster, and asks each broker for what only that one knows ({@link io.freshet.console.NodeAnswers}). Read-only.
+ * The read-only JSON API of the web console, under {@code /api}. On any node, {@link io.freshet.console.ClusterEndpoints} serves data for
+ * the whole cluster, and requests each broker's local state from its {@link io.freshet.console.NodeRequestHandler}.
  */
 @NullMarked
 package io.freshet.console;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asks the server. All URLs are relative to the page, so that it works below any path of a proxy.
+// The API client. All URLs are relative to the page, so that it works below any path of a proxy.
 import { useEffect, useRef, useState } from "preact/hooks";
 
-/** Who looks: what `api/login` says. Set before a screen is shown. */
+/** The current user, as returned by `api/login`. Set before a screen is shown. */
 export let visitor = { isAsked: false, user: null, seesCluster: true, bootstrap: "" };
 export const setVisitor = (known) => (visitor = known);
 
 /** What Kafka's tools need to find this cluster, as in `--bootstrap-server …`. */
 export const server = () => `${visitor.bootstrap}${visitor.isAsked ? " --command-config client.properties" : ""}`;
 
-/** Tells the page that somebody has logged in or out. */
+/** The event that is dispatched when a user logs in or out. */
 export const VISITOR_CHANGED = "freshet-visitor-changed";
 
 /** The JSON at `api/PATH`; throws an Error with the server's own words. With a `body` it is sent there, by `method`. */
@@ -55,12 +55,12 @@ export function url(path, parameters) {
   return text ? `${path}?${text}` : path;
 }
 
-/** So long until a page that is not whole yet is asked for again. */
+/** The delay before a partial response is requested again. */
 const PARTIAL_MS = 300;
 
 /**
- * Loads a path and loads it again every `seconds` while the page is seen. What was loaded stays while something newer comes. A path with
- * `soon` may bring what is known at once and the rest later.
+ * Loads a path and refreshes it every `seconds` while the page is visible. The previous data stays during a refresh. A path with `soon` may
+ * return partial data immediately and the rest later.
  */
 export function useData(path, seconds = 5) {
   const [state, setState] = useState({ path, data: null, error: null });

@@ -107,7 +107,7 @@ function App() {
   useEffect(() => {
     document.title = `${isOne ? `${route.item} · ` : ""}${title} · Freshet`;
     scrollTo(0, 0);
-    // Who uses a screen reader hears where the link has led; the first page is announced anyway.
+    // Move the focus so that screen readers announce the new screen. They announce the first one anyway.
     if (document.activeElement !== document.body) document.getElementById("title")?.focus({ preventScroll: true });
   }, [name, route.item]);
   return html`
@@ -129,7 +129,7 @@ function App() {
 
 const root = document.getElementById("app");
 
-/** A node that is still starting says so, and is asked again. */
+/** Retries while the node reports that it is still starting. */
 async function begin() {
   try {
     setVisitor(await ask("login"));

@@ -15,7 +15,7 @@ function line(steps, first, count, top) {
     .join(" ");
 }
 
-/** @param none what to say while there are no values */
+/** @param none the text to show while there are no values */
 export function Traffic({ traffic, title, none = "the first data points appear 30 seconds after startup" }) {
   const { in: written, out: read } = traffic;
   const all = [...written.values, ...read.values];

@@ -29,7 +29,7 @@ export function Command({ text }) {
     try {
       await navigator.clipboard.writeText(text);
     } catch {
-      // Browsers give the clipboard to secure pages only; a selection can be copied everywhere.
+      // The clipboard API requires a secure context, but a selection can always be copied.
       getSelection().selectAllChildren(code);
       document.execCommand("copy");
     }
@@ -53,7 +53,7 @@ export function Facts({ facts }) {
   </dl>`;
 }
 
-/** A word with a colour; the colour says nothing that the word does not. */
+/** A colored label. The color conveys no information beyond the text. */
 export const State = ({ kind, children }) => html`<span class="state ${kind}">${children}</span>`;
 
 /** Shares of a whole, each `[name, amount, kind]`. */

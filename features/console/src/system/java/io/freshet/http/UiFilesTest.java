@@ -17,16 +17,22 @@ import org.junit.jupiter.api.Test;
 
 class UiFilesTest {
     private static final String RESOURCES = "/src/main/resources/io/freshet";
-private static final long MOST_BYTES = 150_000;
+    private static final long MAX_BYTES = 150_000;
 
     private final UiFiles files = new UiFiles();
 
-private static List<String> all() throws IOException {
- try (Stream<Path> found = Files.walk(Path.of("..", "features"))) {
-  return found.filter(Files::isRegularFile).map(Path::toString).filter(file -> file.contains(RESOURCES + "/ui/")).map(file -> file.substring(file.indexOf(RESOURCES) + RESOURCES.length())).toList(); } }
+    private static List<String> all() throws IOException {
+        try (Stream<Path> found = Files.walk(Path.of("..", "features"))) {
+            return found.filter(Files::isRegularFile)
+                    .map(Path::toString)
+                    .filter(file -> file.contains(RESOURCES + "/ui/"))
+                    .map(file -> file.substring(file.indexOf(RESOURCES) + RESOURCES.length()))
+                    .toList();
+        }
+    }
 
-    private WebReply get(String path) {
-        return files.page(new WebRequest("GET", path, Map.of(), Map.of(), Map.of(), new byte[0], Visitor.local()))
+    private WebResponse get(String path) {
+        return files.page(new WebRequest("GET", path, Map.of(), Map.of(), Map.of(), new byte[0], RemoteClient.local()))
                 .orElseThrow(() -> new AssertionError(path + " is not served"));
     }
 
@@ -40,7 +46,7 @@ private static List<String> all() throws IOException {
             }
             sum += compressed.size();
         }
-        assertThat(sum).isBetween(10_000L, MOST_BYTES);
+        assertThat(sum).isBetween(10_000L, MAX_BYTES);
     }
 
     /** A typing error in an import would be seen in a browser only. */
@@ -69,5 +75,8 @@ private static List<String> all() throws IOException {
                 .doesNotContain("unsafe");
     }
 
-@Test void theIndexListsTheProbesAndTheMetrics() { assertThat(new String(get("/").body(), StandardCharsets.UTF_8)).contains("/livez", "/readyz", "/metrics"); }
+    @Test
+    void theIndexListsTheProbesAndTheMetrics() {
+        assertThat(new String(get("/").body(), StandardCharsets.UTF_8)).contains("/livez", "/readyz", "/metrics");
+    }
 }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.freshet.command.local.Fleet;
+import io.freshet.command.local.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a cluster of three processes: the same answers from any broker, and every screen in a real browser. */
+/** Tests the console of a three-process cluster: all brokers return the same responses, and every screen works in a real browser. */
 @Slow.Tools
 class ConsoleST {
     private static final int ORDERS = 600;
@@ -59,24 +59,24 @@ class ConsoleST {
                     + " [{\\\"name\\\": \\\"item\\\", \\\"type\\\": \\\"string\\\"}, {\\\"name\\\": \\\"cents\\\","
                     + " \\\"type\\\": \\\"int\\\"}]}\"}";
 
-    /** A folder for a picture of each screen, if somebody wants to look at them. */
+    /** An optional directory for a screenshot of each screen. */
     private static final String PICTURES = System.getProperty("freshet.pictures", "");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static HttpServer registry;
     private static FreshetProcess server;
-    private static Fleet fleet;
+    private static LocalCluster cluster;
     private static KafkaConsumer<String, String> reader;
 
     @BeforeAll
     static void start() throws Exception {
         registry = registry();
         server = FreshetProcess.start(
-                folder.resolve("data"), "--brokers", "3", "--override", "table.writer.process=false");
-        fleet = Fleet.read(folder.resolve("data"));
-        Map<String, Object> client = Map.of("bootstrap.servers", fleet.bootstrap());
+                directory.resolve("data"), "--brokers", "3", "--override", "table.writer.process=false");
+        cluster = LocalCluster.read(directory.resolve("data"));
+        Map<String, Object> client = Map.of("bootstrap.servers", cluster.bootstrap());
         try (Admin admin = Admin.create(client)) {
             admin.createTopics(List.of(
                             new NewTopic("orders", 6, (short) 1),
@@ -116,7 +116,7 @@ class ConsoleST {
         }
         reader = new KafkaConsumer<>(
                 Map.of(
-                        "bootstrap.servers", fleet.bootstrap(),
+                        "bootstrap.servers", cluster.bootstrap(),
                         "group.id", "billing",
                         "auto.offset.reset", "earliest",
                         "max.poll.records", "10",
@@ -132,15 +132,15 @@ class ConsoleST {
 
     /** A schema registry that has one schema, of Avro. */
     private static HttpServer registry() throws IOException {
-        HttpServer made = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        made.createContext("/schemas/ids/7", exchange -> {
-            byte[] answer = SCHEMA.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
+        HttpServer created = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        created.createContext("/schemas/ids/7", exchange -> {
+            byte[] response = SCHEMA.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
-        made.start();
-        return made;
+        created.start();
+        return created;
     }
 
     @AfterAll
@@ -157,21 +157,21 @@ class ConsoleST {
     }
 
     private static String http(int node) {
-        return "http://localhost:" + fleet.node(node).httpPort();
+        return "http://localhost:" + cluster.node(node).httpPort();
     }
 
     private static String get(int node, String path) throws Exception {
-        HttpResponse<String> answer = HttpClient.newHttpClient()
+        HttpResponse<String> response = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(http(node) + "/api/" + path))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 
     @Test
-    void anyBrokerAnswersForAll() throws Exception {
+    void anyBrokerRespondsForAll() throws Exception {
         for (int node = 1; node <= 3; node++) {
             assertThat(get(node, "cluster")).contains("\"problems\":[]", "\"topics\":6", "\"nodeId\":" + node);
             assertThat(get(node, "topics/orders")).contains("\"missing\":[]", "\"group\":\"billing\"");
@@ -185,11 +185,11 @@ class ConsoleST {
     }
 
     @Test
-    void tablesSayHowTheyAreFromAnyBroker() throws Exception {
+    void tablesReportHowTheyAreFromAnyBroker() throws Exception {
         for (int node = 1; node <= 3; node++) {
-            int asked = node;
+            int requested = node;
             await().atMost(Duration.ofSeconds(90))
-                    .untilAsserted(() -> assertThat(get(asked, "tables?with=lag"))
+                    .untilAsserted(() -> assertThat(get(requested, "tables?with=lag"))
                             .contains("\"rows\":1,", "\"waiting\":0,\"behindMs\":0", "\"status\":\"paused\""));
             assertThat(get(node, "tables/notes")).contains("\"snapshots\":[{", "\"deadLetterCount\":0");
         }
@@ -212,7 +212,7 @@ class ConsoleST {
         String note = ", {\\\"name\\\": \\\"note\\\", \\\"type\\\": \\\"string\\\", \\\"default\\\": \\\"" + ODD[0]
                 + "\\\"}]";
         HttpVisitor producer =
-                HttpVisitor.as("", "", "localhost:" + fleet.node(2).httpPort());
+                HttpVisitor.as("", "", "localhost:" + cluster.node(2).httpPort());
         for (String schema : List.of(SCHEMA, SCHEMA.replace("]", note))) {
             assertThat(producer.send("POST", "/registry/subjects/prices-value/versions", schema)
                             .body())
@@ -222,8 +222,8 @@ class ConsoleST {
     }
 
     @Test
-    void usersLogInAndWriteWhereTheyMay() throws Exception {
-        try (SmallServer secured = PasswordServer.start(folder.resolve("secured"))) {
+    void usersAuthenticateAndWriteWhereTheyMay() throws Exception {
+        try (SmallServer secured = PasswordServer.start(directory.resolve("secured"))) {
             Map<String, Object> client = Map.of("bootstrap.servers", PasswordServer.plainAddress(secured));
             try (Admin admin = Admin.create(client)) {
                 admin.createTopics(List.of(new NewTopic("letters", 1, (short) 1)))

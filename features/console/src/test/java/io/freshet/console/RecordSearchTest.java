@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.fake.ScriptedPartition;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.console.RecordPages.Page;
+import io.freshet.console.RecordEndpoints.Page;
 import io.freshet.console.RecordRows.Row;
 import io.freshet.console.ScannedRecord.Prefix;
 import io.freshet.schemas.api.RecordTexts;
@@ -79,16 +79,16 @@ class RecordSearchTest {
         RecordQuery query = RecordQuery.of("t", parameters);
         PageRows rows = new PageRows(query);
         search.find(partitions, query, PLAIN).join().partitions().forEach(rows::add);
-        return RecordPages.merge(query, rows, Map.of());
+        return RecordEndpoints.merge(query, rows, Map.of());
     }
 
     /** All pages, one after the other, as "partition:offset". */
     private List<String> allPages(List<ScriptedPartition> partitions, Map<String, String> parameters, int limit) {
         List<String> seen = new ArrayList<>();
-        Map<String, String> asked = new HashMap<>(parameters);
-        asked.put("limit", Integer.toString(limit));
+        Map<String, String> requested = new HashMap<>(parameters);
+        requested.put("limit", Integer.toString(limit));
         for (int pages = 0; pages < 1_000; pages++) {
-            Page page = page(partitions, asked);
+            Page page = page(partitions, requested);
             assertThat(page.records()).hasSizeLessThanOrEqualTo(limit);
             for (Row row : page.records()) {
                 seen.add(row.partition() + ":" + row.offset());
@@ -96,7 +96,7 @@ class RecordSearchTest {
             if (page.isDone()) {
                 return seen;
             }
-            asked.put("at", page.next());
+            requested.put("at", page.next());
         }
         throw new AssertionError("The search does not end; it has seen " + seen);
     }
@@ -161,7 +161,7 @@ class RecordSearchTest {
     }
 
     @Test
-    void aLiveViewShowsTheNewestAndSaysWhatItLeftOut() {
+    void aLiveViewShowsTheNewestAndReportsWhatItLeftOut() {
         ScriptedPartition busy = partition(0);
         for (int i = 0; i < 1_000; i++) {
             busy.add(batch(i, record(i, "k" + i, "v")));
@@ -193,7 +193,7 @@ class RecordSearchTest {
     }
 
     @Test
-    void filtersLookWhereTheyAreTold() {
+    void filtersSearchTheSelectedFields() {
         ScriptedPartition partition = partition(0)
                 .add(batch(0, record(10, "apple", "red"), record(20, "pear", "apple"), record(30, "plum", "blue")))
                 .advance();
@@ -272,7 +272,7 @@ class RecordSearchTest {
         RecordRows.Page ofLeader = search.find(partitions, RecordQuery.of("t", Map.of("start", start)), PLAIN)
                 .join();
 
-        assertThat(Question.encode(ofLeader).length).isLessThan(5 << 20);
+        assertThat(PeerRequest.encode(ofLeader).length).isLessThan(5 << 20);
         assertThat(page(partitions, Map.of("start", start)).isFull()).isTrue();
         assertThat(allPages(partitions, Map.of("start", start), 100))
                 .hasSize(8 * 12)

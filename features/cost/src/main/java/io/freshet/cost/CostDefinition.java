@@ -11,10 +11,18 @@ import org.apache.kafka.common.config.ConfigDef;
 /** Reports the monthly cost of the cluster and of each topic. */
 public final class CostDefinition implements FeatureDefinition {
 
-@Override public Feature start(FeatureContext context) { return CostFeature.start(context); }
+    @Override
+    public Feature start(FeatureContext context) {
+        return CostFeature.start(context);
+    }
 
-@Override public void defineKeys(ConfigDef keys) { CostKeys.addTo(keys); }
+    @Override
+    public void defineKeys(ConfigDef keys) {
+        CostKeys.addTo(keys);
+    }
 
-@Override public List<Class<?>> commands() { return List.of(CostCommand.class); }
-
+    @Override
+    public List<Class<?>> commands() {
+        return List.of(CostCommand.class);
+    }
 }

@@ -10,10 +10,10 @@ import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.http.HttpCall;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.common.runtime.Threads;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,16 +23,16 @@ import java.util.concurrent.ExecutorService;
 public final class CostFeature implements Feature {
     public static final String PATH = "/api/cost";
 
-    /** The subject of the request between brokers; the response is a {@link BrokerUse}. */
-    private static final String QUESTION = "use";
+    /** The subject of the request between brokers; the response is a {@link BrokerUsage}. */
+    private static final String REQUEST = "use";
 
-    private static final int MAX_QUEUED_QUESTIONS = 16;
+    private static final int MAX_QUEUED_REQUESTS = 16;
 
     private final Peers peers;
     private final CostPrices prices;
     private final ExpressEstimate express;
-    private final UseMeter meter;
-    private final ExecutorService thread = Threads.pool("freshet-cost", 1, MAX_QUEUED_QUESTIONS);
+    private final UsageMeter meter;
+    private final ExecutorService thread = Threads.pool("freshet-cost", 1, MAX_QUEUED_REQUESTS);
 
     private CostFeature(FeatureContext context) {
         this.peers = context.cluster().peers();
@@ -43,8 +43,8 @@ public final class CostFeature implements Feature {
         this.prices = CostPrices.of(kafka);
         this.express = ExpressEstimate.of(
                 prices, expressLane.batching(), kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS));
-        this.meter = new UseMeter(
-                new UseMeter.Sources(
+        this.meter = new UsageMeter(
+                new UsageMeter.Sources(
                         context.config().nodeId(),
                         context.services().meters(),
                         context.topics().traffic(),
@@ -59,21 +59,21 @@ public final class CostFeature implements Feature {
     public static Feature start(FeatureContext context) {
         CostFeature cost = new CostFeature(context);
         context.endpoints()
-                .questions()
-                .add(QUESTION, question -> CompletableFuture.supplyAsync(cost.meter::read, cost.thread));
+                .peerRequests()
+                .add(REQUEST, request -> CompletableFuture.supplyAsync(cost.meter::read, cost.thread));
         context.endpoints().http().get(PATH, Permission.DESCRIBE_CLUSTER, cost::report);
         return cost;
     }
 
     /** Covers the brokers that respond in time, and lists the others. */
-    private CompletableFuture<WebReply> report(HttpCall call) {
-        return peers.askAll(Question.about(QUESTION), BrokerUse.class).thenApply(answers -> {
+    private CompletableFuture<WebResponse> report(HttpCall call) {
+        return peers.queryAll(PeerRequest.about(REQUEST), BrokerUsage.class).thenApply(responses -> {
             CostReport report = Costs.of(
-                    answers.byBroker().values(),
+                    responses.byBroker().values(),
                     prices,
-                    List.copyOf(answers.silent().keySet()),
+                    List.copyOf(responses.silent().keySet()),
                     express);
-            return HttpRoutes.json(200, report.showing(call.viewer()::seesTopic));
+            return HttpRoutes.json(200, report.showing(call.permissions()::seesTopic));
         });
     }
 

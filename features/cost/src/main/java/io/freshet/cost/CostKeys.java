@@ -8,7 +8,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The keys of prices, which cost pages and {@code freshet cost} count with. */
+/** The configuration keys of the prices that the cost endpoints and {@code freshet cost} use. */
 public final class CostKeys {
     private static final String PREFIX = "cost.price.";
     public static final String CURRENCY = PREFIX + "currency";

@@ -6,23 +6,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster costs a month if it goes on as it was measured. Plain values: this is the JSON of {@code /api/cost} too.
+ * The cluster's monthly cost, extrapolated from measured usage. It holds plain values because it is also the JSON of {@code /api/cost}.
  *
- * @param currency of all amounts
- * @param pricesAsOf whose prices, and of when
- * @param measuredSeconds for how long the broker that was measured shortest had counted; of less than an hour little can be said
- * @param writes requests to the store in that time, by all brokers, that are billed as writes
- * @param reads those that are billed as reads
- * @param free those that are not billed
- * @param total all that follows together
- * @param floor what brokers cost however little is written: an s3 WAL lane writes what has come when it is old enough
- * @param upkeep requests that belong to no topic: of brokers without any traffic
- * @param topics the dearest first
- * @param savings of the whole cluster, the greatest first
- * @param silentBrokers did not answer and are missing in all amounts
+ * @param currency the currency of all amounts
+ * @param pricesAsOf the source and date of the prices
+ * @param measuredSeconds the shortest measurement period of any broker; estimates from less than an hour are unreliable
+ * @param writes store requests of all brokers in that period that are billed as writes
+ * @param reads requests that are billed as reads
+ * @param free requests that are not billed
+ * @param total the sum of the following amounts
+ * @param floor the cost of brokers at minimal traffic, because an S3 WAL writes pending records once they reach a maximum age
+ * @param upkeep the cost of requests that belong to no topic, from brokers without traffic
+ * @param topics most expensive first
+ * @param savings cluster-wide savings, largest first
+ * @param silentBrokers the brokers that did not respond and are excluded from all amounts
  * @param zones null if no broker has a rack
  * @param walStores by lane; null from older brokers
- * @param express from the settings of the broker that reports; null from older brokers
+ * @param express based on the settings of the reporting broker; null from older brokers
  */
 public record CostReport(
         String currency,
@@ -66,7 +66,7 @@ public record CostReport(
      * The stores of one WAL lane, other than the cluster's object store.
      *
      * @param requests by all brokers in the measured period
-     * @param perMonth already included in the floor, the topics, upkeep and zone routing
+     * @param perMonth already included in the floor, the topics, {@code upkeep} and zone routing
      */
     public record WalStoreCost(String lane, StoreRequests requests, double perMonth) {
         WalStoreCost plus(WalStoreCost other) {

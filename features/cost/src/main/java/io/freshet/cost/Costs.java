@@ -2,7 +2,7 @@
 package io.freshet.cost;
 
 import io.freshet.broker.config.WalKeys;
-import io.freshet.cost.BrokerUse.TopicUse;
+import io.freshet.cost.BrokerUsage.TopicUsage;
 import io.freshet.cost.CostReport.Saving;
 import io.freshet.cost.CostReport.TopicCost;
 import io.freshet.cost.CostReport.WalStoreCost;
@@ -27,7 +27,7 @@ public final class Costs {
     private static final double HALF = 0.5;
     private static final double OLDER_SLOTS = 1.5;
     /** Less is not worth a line. */
-    private static final double LEAST_SAVING = 0.01;
+    private static final double MIN_SAVING = 0.01;
 
     private final CostPrices prices;
     private final Map<String, Sum> topics = new TreeMap<>();
@@ -35,7 +35,7 @@ public final class Costs {
     private long writes;
     private long reads;
     private long free;
-    private double upkeep;
+    private double maintenance;
     private final Map<String, Floor> floors = new TreeMap<>();
     private final Map<String, WalStoreCost> walStores = new TreeMap<>();
 
@@ -65,24 +65,24 @@ public final class Costs {
 
     /** @param silentBrokers those whose use is not known */
     public static CostReport of(
-            Collection<BrokerUse> brokers,
+            Collection<BrokerUsage> brokers,
             CostPrices prices,
             List<Integer> silentBrokers,
             @Nullable ExpressEstimate express) {
         Costs costs = new Costs(prices);
         brokers.forEach(costs::add);
         long measuredMs =
-                brokers.stream().mapToLong(BrokerUse::measuredMs).min().orElse(0);
+                brokers.stream().mapToLong(BrokerUsage::measuredMs).min().orElse(0);
         return costs.report(measuredMs / 1000, silentBrokers, express);
     }
 
-    private void add(BrokerUse use) {
+    private void add(BrokerUsage use) {
         double perMonth = use.measuredMs() <= 0 ? 0 : MONTH_MS / use.measuredMs();
-        long bytesIn = use.topics().stream().mapToLong(TopicUse::bytesIn).sum();
+        long bytesIn = use.topics().stream().mapToLong(TopicUsage::bytesIn).sum();
         long oldBytesOut =
-                use.topics().stream().mapToLong(TopicUse::oldBytesOut).sum();
+                use.topics().stream().mapToLong(TopicUsage::oldBytesOut).sum();
         long agedSlots = Math.max(0, use.slots() - use.fullSlots());
-        ZoneUse zoneUse = use.zones();
+        ZoneUsage zoneUse = use.zones();
         long topicWrites = Math.max(0, use.writes() - agedSlots - (zoneUse == null ? 0 : zoneUse.writes()));
         long topicReads = Math.max(0, use.reads() - (zoneUse == null ? 0 : zoneUse.reads()));
         if (zoneUse != null) {
@@ -96,8 +96,8 @@ public final class Costs {
         reads += use.reads();
         free += use.free();
         addFloor(WalKeys.S3, perMonth * prices.regional().writes((double) agedSlots), use.slotAgeMs());
-        upkeep += (bytesIn == 0 ? writing : 0) + (oldBytesOut == 0 ? reading : 0);
-        for (TopicUse topic : use.topics()) {
+        maintenance += (bytesIn == 0 ? writing : 0) + (oldBytesOut == 0 ? reading : 0);
+        for (TopicUsage topic : use.topics()) {
             Sum sum = topics.computeIfAbsent(topic.topic(), name -> new Sum());
             sum.keptGb += topic.keptBytes() / GB;
             sum.oldGb += topic.oldBytes() / GB;
@@ -120,7 +120,7 @@ public final class Costs {
     }
 
     /** Writes beyond the floor belong to the lane's topics. Nearly all reads are those of the zone reader, if it is active. */
-    private void addWal(BrokerUse use, WalUse wal, double perMonth) {
+    private void addWal(BrokerUsage use, WalUsage wal, double perMonth) {
         StorePrices store = wal.isSingleZone() ? prices.express() : prices.regional();
         StoreRequests requests = wal.requests();
         long agedWrites = Math.min(wal.agedWrites(), requests.writes());
@@ -134,18 +134,18 @@ public final class Costs {
                 wal.lane(), new WalStoreCost(wal.lane(), requests, ofAge + writing + reading), WalStoreCost::plus);
         addFloor(wal.lane(), ofAge, wal.slotAgeMs());
         Set<String> names = Set.copyOf(wal.topics());
-        List<TopicUse> writers = use.topics().stream()
+        List<TopicUsage> writers = use.topics().stream()
                 .filter(topic -> topic.bytesIn() > 0 && names.contains(topic.topic()))
                 .toList();
-        long bytesIn = writers.stream().mapToLong(TopicUse::bytesIn).sum();
-        for (TopicUse topic : writers) {
+        long bytesIn = writers.stream().mapToLong(TopicUsage::bytesIn).sum();
+        for (TopicUsage topic : writers) {
             topics.computeIfAbsent(topic.topic(), name -> new Sum()).requests += writing * topic.bytesIn() / bytesIn;
         }
-        upkeep += writers.isEmpty() ? writing : 0;
+        maintenance += writers.isEmpty() ? writing : 0;
         if (use.zones() != null && use.zones().proxiedOut() > 0) {
             zones.addWalReads(reading);
         } else {
-            upkeep += reading;
+            maintenance += reading;
         }
     }
 
@@ -157,7 +157,7 @@ public final class Costs {
         ZoneReport zoneReport =
                 zones.report(all.stream().mapToDouble(TopicCost::betweenZones).sum());
         double total = floor
-                + upkeep
+                + maintenance
                 + all.stream().mapToDouble(TopicCost::total).sum()
                 + (zoneReport == null ? 0 : zoneReport.unattributed());
         return new CostReport(
@@ -169,7 +169,7 @@ public final class Costs {
                 free,
                 total,
                 floor,
-                upkeep,
+                maintenance,
                 all,
                 clusterSavings(zoneReport),
                 List.copyOf(silentBrokers),
@@ -235,7 +235,7 @@ public final class Costs {
     }
 
     private static void add(List<Saving> savings, double perMonth, String change, String effect) {
-        if (perMonth >= LEAST_SAVING) {
+        if (perMonth >= MIN_SAVING) {
             savings.add(new Saving(perMonth, change, effect));
         }
     }

@@ -51,8 +51,8 @@ record LaneMeter(String lane, Batching batching, int storeCount, boolean isSingl
         return Math.min(counts.puts, slots * Math.max(1, storeCount));
     }
 
-    WalUse use(Counts counts, List<String> topics) {
+    WalUsage use(Counts counts, List<String> topics) {
         long agedWrites = storeCount == 0 ? 0 : counts.puts - fullPuts(counts);
-        return new WalUse(lane, isSingleZone, counts.requests, agedWrites, batching.maxAgeMs(), topics);
+        return new WalUsage(lane, isSingleZone, counts.requests, agedWrites, batching.maxAgeMs(), topics);
     }
 }

@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Adds up and prices the {@link ZoneUse} of brokers. */
+/** Adds up and prices the {@link ZoneUsage} of brokers. */
 final class ZoneCosts {
     static final int MAX_CLIENTS = 50;
 
     private static final double GB = 1L << 30;
 
     private final CostPrices prices;
-    private final Map<ZoneUse.Path, Traffic> paths = new HashMap<>();
+    private final Map<ZoneUsage.Path, Traffic> paths = new HashMap<>();
     private final Map<Identity, Long> clients = new HashMap<>();
     private Traffic avoided = Traffic.NONE;
     private double requests;
@@ -31,7 +31,7 @@ final class ZoneCosts {
     }
 
     /** @param perMonth how many of the broker's measured periods are a month */
-    void add(ZoneUse use, double perMonth) {
+    void add(ZoneUsage use, double perMonth) {
         hasZones = true;
         isRouting |= use.isRouting();
         use.crossings()

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that writes, uploads in parts, reads back and deletes: its counts of requests and those of the cost page are the S3 server's. */
+/**
+ * Checks that the request counts of the server and of its cost endpoint match those of the S3 server, for writes, multipart uploads, reads
+ * and deletions.
+ */
 class CostRequestsIT {
     private static final String BUCKET = "cost";
     private static final int RECORDS = 160;
@@ -47,14 +50,14 @@ class CostRequestsIT {
     private static final List<String> READS = List.of("GET", "HEAD");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private S3Server s3;
     private StoreProxy counting;
 
     @BeforeEach
     void startStore() throws Exception {
-        s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
         counting = StoreProxy.start(s3.port(), 0);
         System.setProperty("aws.accessKeyId", s3.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", s3.credentials().get("AWS_SECRET_ACCESS_KEY"));
@@ -91,7 +94,7 @@ class CostRequestsIT {
         return counted;
     }
 
-    /** The page of costs and the store at a moment when no request was on its way. */
+    /** The cost report and the store's counts, taken while no request was in flight. */
     private record Moment(JsonNode cost, Map<String, Long> served) {
         private long billed(boolean isRead) {
             return served.entrySet().stream()
@@ -108,7 +111,7 @@ class CostRequestsIT {
                     served.getOrDefault("DELETE", 0L) - earlier.served.getOrDefault("DELETE", 0L));
         }
 
-        /** The same by the page of costs. */
+        /** The same counts according to the cost endpoint. */
         List<Long> paidSince(Moment earlier) {
             return List.of("writes", "reads", "free").stream()
                     .map(field ->
@@ -151,7 +154,8 @@ class CostRequestsIT {
                 Integer.toString(160 << 20),
                 "storage.delete.grace.ms",
                 "100");
-        try (SmallServer server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (SmallServer server =
+                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
             Moment start = moment(server);
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("orders", 1, Map.of());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.freshet.broker.traffic.ClientsWithoutZone.Client;
-import io.freshet.cost.BrokerUse.TopicUse;
+import io.freshet.cost.BrokerUsage.TopicUsage;
 import io.freshet.cost.CostReport.Saving;
 import io.freshet.cost.CostReport.TopicCost;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -22,8 +22,8 @@ class CostsTest {
     private static final CostPrices PRICES =
             new CostPrices("USD", "a test", 0.023, 0.005, 0.0004, 0, 0, 0.02, ExpressCostsTest.EXPRESS);
 
-    private static TopicUse topic(String name, long keptGb, long bytesIn) {
-        return new TopicUse(name, keptGb * GB, 0, -1, bytesIn, 0, 0, 0, 0, 0, 1);
+    private static TopicUsage topic(String name, long keptGb, long bytesIn) {
+        return new TopicUsage(name, keptGb * GB, 0, -1, bytesIn, 0, 0, 0, 0, 0, 1);
     }
 
     @Test
@@ -31,8 +31,8 @@ class CostsTest {
         // 10 MB/s kept for 7 days; 465 requests for each GiB.
         long bytesAnHour = 10_000_000L * 3600;
         long puts = bytesAnHour * 465 / GB;
-        TopicUse steady = new TopicUse("orders", 7 * 24 * bytesAnHour, 0, -1, bytesAnHour, 0, 0, 0, 0, 0, 1);
-        BrokerUse use = new BrokerUse(1, HOUR_MS, puts, 0, 0, 0, 0, 0, 0, 250, List.of(steady), null, null);
+        TopicUsage steady = new TopicUsage("orders", 7 * 24 * bytesAnHour, 0, -1, bytesAnHour, 0, 0, 0, 0, 0, 1);
+        BrokerUsage use = new BrokerUsage(1, HOUR_MS, puts, 0, 0, 0, 0, 0, 0, 250, List.of(steady), null, null);
 
         CostReport report = Costs.of(List.of(use), PRICES, List.of(), null);
 
@@ -46,7 +46,7 @@ class CostsTest {
     @Test
     void whatTheWalWritesBecauseOfItsAgeBelongsToNobody() {
         long slots = 4 * 3600;
-        BrokerUse use = new BrokerUse(
+        BrokerUsage use = new BrokerUsage(
                 1,
                 HOUR_MS,
                 slots + 1000,
@@ -77,9 +77,10 @@ class CostsTest {
     @Test
     void aTopicOnManyBrokersIsOneLineWithWhatWouldSaveMost() {
         long weekMs = 7 * 24 * HOUR_MS;
-        TopicUse here = new TopicUse("logs", 100 * GB, 40 * GB, weekMs, 10, 10 * GB, 5, GB / 2, GB / 2, 3 * GB, 0.25);
-        BrokerUse first = new BrokerUse(1, HOUR_MS, 0, 1_000_000, 7, 0, 0, 0, 0, 250, List.of(here), null, null);
-        BrokerUse second = new BrokerUse(2, 2 * HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(here), null, null);
+        TopicUsage here =
+                new TopicUsage("logs", 100 * GB, 40 * GB, weekMs, 10, 10 * GB, 5, GB / 2, GB / 2, 3 * GB, 0.25);
+        BrokerUsage first = new BrokerUsage(1, HOUR_MS, 0, 1_000_000, 7, 0, 0, 0, 0, 250, List.of(here), null, null);
+        BrokerUsage second = new BrokerUsage(2, 2 * HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(here), null, null);
 
         TopicCost logs = Costs.of(List.of(first, second), PRICES, List.of(), null)
                 .topics()
@@ -100,7 +101,7 @@ class CostsTest {
     void theSavingOfZoneRoutingIsNetOfItsRequestsAndOfWhatStillCrosses() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         cross(meters, "relay", "a", "b", 5 * GB);
-        ZoneUse earlier = ZoneUse.of(meters, List.of());
+        ZoneUsage earlier = ZoneUsage.of(meters, List.of());
         meters.gauge("freshet.zone.routing.enabled", 1);
         cross(meters, "relay", "a", "b", GB);
         cross(meters, "tail", "b", "a", 2 * GB);
@@ -109,9 +110,9 @@ class CostsTest {
         meters.counter("freshet.zone.proxied.bytes", "kind", "fetch").increment(32.0 * GB);
         meters.counter("freshet.zone.store.writes", "kind", "relay").increment(10_000);
         meters.counter("freshet.zone.store.reads", "kind", "tail").increment(50_000);
-        ZoneUse zones = ZoneUse.of(meters, List.of(new Client("old", "app", "10.0.0.1", 100)))
+        ZoneUsage zones = ZoneUsage.of(meters, List.of(new Client("old", "app", "10.0.0.1", 100)))
                 .minus(earlier);
-        BrokerUse use = new BrokerUse(1, HOUR_MS, 10_000, 50_000, 0, 0, 0, 0, 0, 250, List.of(), zones, null);
+        BrokerUsage use = new BrokerUsage(1, HOUR_MS, 10_000, 50_000, 0, 0, 0, 0, 0, 250, List.of(), zones, null);
 
         CostReport report = Costs.of(List.of(use, use), PRICES, List.of(), null);
 
@@ -137,9 +138,9 @@ class CostsTest {
     void withoutZoneRoutingTrafficCountsOnceAndRoutingIsSuggested() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         cross(meters, "produce", "b", "a", GB);
-        TopicUse orders = new TopicUse("orders", 0, 0, -1, GB, 0, 0, 0, GB, 0, 1);
-        BrokerUse use = new BrokerUse(
-                1, HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(orders), ZoneUse.of(meters, List.of()), null);
+        TopicUsage orders = new TopicUsage("orders", 0, 0, -1, GB, 0, 0, 0, GB, 0, 1);
+        BrokerUsage use = new BrokerUsage(
+                1, HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(orders), ZoneUsage.of(meters, List.of()), null);
 
         CostReport report = Costs.of(List.of(use), PRICES, List.of(), null);
 
@@ -155,7 +156,7 @@ class CostsTest {
 
     @Test
     void aBrokerThatHasJustStartedCostsNothingYet() {
-        BrokerUse use = new BrokerUse(1, 0, 5, 5, 5, 5, 5, 0, 0, 250, List.of(), null, null);
+        BrokerUsage use = new BrokerUsage(1, 0, 5, 5, 5, 5, 5, 0, 0, 250, List.of(), null, null);
         assertThat(Costs.of(List.of(use), PRICES, List.of(), null).total()).isZero();
     }
 }

@@ -4,7 +4,7 @@ package io.freshet.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.freshet.cost.BrokerUse.TopicUse;
+import io.freshet.cost.BrokerUsage.TopicUsage;
 import io.freshet.cost.CostReport.Saving;
 import io.freshet.cost.CostReport.WalStoreCost;
 import io.freshet.wal.s3.S3WalConfig.Batching;
@@ -38,12 +38,12 @@ class ExpressCostsTest {
     }
 
     /** One hour, in which the topic on the lane and another topic each received a GB. */
-    private CostReport report(LaneMeter lane, @Nullable ZoneUse zones) {
-        List<TopicUse> topics = List.of(
-                new TopicUse("on-lane", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1),
-                new TopicUse("other", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1));
-        WalUse wal = lane.use(lane.read(meters), List.of("on-lane"));
-        BrokerUse use = new BrokerUse(1, 3_600_000, 0, 0, 0, 0, 0, 0, 0, 250, topics, zones, List.of(wal));
+    private CostReport report(LaneMeter lane, @Nullable ZoneUsage zones) {
+        List<TopicUsage> topics = List.of(
+                new TopicUsage("on-lane", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1),
+                new TopicUsage("other", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1));
+        WalUsage wal = lane.use(lane.read(meters), List.of("on-lane"));
+        BrokerUsage use = new BrokerUsage(1, 3_600_000, 0, 0, 0, 0, 0, 0, 0, 250, topics, zones, List.of(wal));
         return Costs.of(List.of(use), prices(EXPRESS), List.of(), null);
     }
 
@@ -103,7 +103,7 @@ class ExpressCostsTest {
         meters.counter("freshet.zone.store.reads", "kind", "wal").increment(100_000);
         meters.counter("freshet.zone.proxied.bytes", "kind", "fetch").increment((double) GB);
 
-        CostReport report = report(express, ZoneUse.of(meters, List.of()));
+        CostReport report = report(express, ZoneUsage.of(meters, List.of()));
 
         assertThat(report.total()).isCloseTo(HOURS * (100 * 0.00003 + 0.0006), CENT);
         assertThat(Objects.requireNonNull(report.zones()).storeCost()).isCloseTo(report.total(), CENT);

@@ -15,21 +15,31 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class LinkDefinition implements FeatureDefinition {
     public static final String LINK_SECRET = "link.secret";
 
-@Override public Feature start(FeatureContext context) { return LinkFeature.start(context); }
+    @Override
+    public Feature start(FeatureContext context) {
+        return LinkFeature.start(context);
+    }
 
-@Override public void defineKeys(ConfigDef keys) { keys
-            .define(
-                    LINK_SECRET,
-                    ConfigDef.Type.PASSWORD,
-                    null,
-                    LOW,
-                    "The secret from which brokers derive the key that encrypts the credentials of cluster links. It must be"
-                            + " the same on all brokers. If it is not set, brokers generate a key, share it with each other"
-                            + " and store it in their metadata directories. Set it if all brokers can lose their disks at once."); }
+    @Override
+    public void defineKeys(ConfigDef keys) {
+        keys.define(
+                LINK_SECRET,
+                ConfigDef.Type.PASSWORD,
+                null,
+                LOW,
+                "The secret from which brokers derive the key that encrypts the credentials of cluster links. It must be"
+                        + " the same on all brokers. If it is not set, brokers generate a key, share it with each other"
+                        + " and store it in their metadata directories. Set it if all brokers can lose their disks at once.");
+    }
 
-@Override public List<Class<?>> commands() { return List.of(LinkCommand.class); }
+    @Override
+    public List<Class<?>> commands() {
+        return List.of(LinkCommand.class);
+    }
 
-@Override public List<MetricGroup> metrics() { return List.of(MetricGroup.of("Cluster links", """
+    @Override
+    public List<MetricGroup> metrics() {
+        return List.of(MetricGroup.of("Cluster links", """
                 freshet_link_topics | link, phase | Linked topics by phase. The active broker with the lowest ID reports all link gauges
                 freshet_link_problems | link | Problems that `freshet link status` lists
                 freshet_link_lag_records | link, topic | Offsets of the source that are not copied yet; absent while unknown
@@ -39,6 +49,6 @@ public final class LinkDefinition implements FeatureDefinition {
                 freshet_link_forwarded_bytes_total | link | Bytes of those records, as their producers sent them
                 freshet_link_forward_errors_total | link | Batches that this broker failed to forward, or that the source rejected
                 freshet_link_held_requests_total | | Produce requests that waited on this broker during a switch, a return or a backlog of forwarded writes
-                """)); }
-
+                """));
+    }
 }

@@ -7,15 +7,15 @@ import io.freshet.broker.feature.FeatureContext;
 import io.freshet.link.admin.LinkCommands;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.context.LinkPart;
-import io.freshet.link.copy.Copying;
+import io.freshet.link.copy.CopyManager;
 import io.freshet.link.cutover.CutoverService;
 import io.freshet.link.digest.DigestService;
 import io.freshet.link.feed.Feeds;
-import io.freshet.link.follow.Following;
+import io.freshet.link.follow.FollowManager;
 import io.freshet.link.forward.LinkedWrites;
-import io.freshet.link.schemas.SchemaFollowing;
+import io.freshet.link.schemas.SchemaFollower;
 import io.freshet.link.schemas.SourceRegistries;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.source.Sources;
 import io.freshet.link.state.LinkStore;
 import io.freshet.link.topics.TopicAdministration;
@@ -30,10 +30,10 @@ public final class LinkFeature implements Feature {
     private final List<LinkPart> parts = new ArrayList<>();
 
     private LinkFeature(FeatureContext broker) {
-        Sealing sealing = Sealing.of(broker.config());
+        SettingsCipher sealing = SettingsCipher.of(broker.config());
         context = new LinkContext(broker, new LinkStore(broker.metadata()), new Sources(sealing::open));
-        Following following = new Following(context);
-        parts.add(new Copying(context));
+        FollowManager following = new FollowManager(context);
+        parts.add(new CopyManager(context));
 
         parts.add(new LinkedWrites(context));
         parts.add(following);
@@ -41,7 +41,7 @@ public final class LinkFeature implements Feature {
         parts.add(new Feeds(context));
         parts.add(new DigestService(context));
         SourceRegistries registries = new SourceRegistries(context, sealing);
-        SchemaFollowing schemas = new SchemaFollowing(context, registries);
+        SchemaFollower schemas = new SchemaFollower(context, registries);
         parts.add(schemas);
         CutoverService cutover = new CutoverService(context, following.groups(), schemas);
         parts.add(cutover);

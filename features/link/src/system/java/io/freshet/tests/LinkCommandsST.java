@@ -45,7 +45,7 @@ class LinkCommandsST {
     private static final String PASSWORD = "correct-horse-battery";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    private Path folder;
+    private Path directory;
     private SourceKafka source;
     private String tlsListener;
     private String saslListener;
@@ -55,8 +55,8 @@ class LinkCommandsST {
 
     @BeforeAll
     void startSource(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        authority = new Certificates(Files.createDirectories(folder.resolve("certificates")));
+        directory = temporary;
+        authority = new Certificates(Files.createDirectories(directory.resolve("certificates")));
         Path serverKeys = authority.issue("kafka.p12", "CN=kafka", "dns:localhost,ip:127.0.0.1", 0, 30);
         clientKeys = authority.asJks(authority.issue("link.p12", "CN=link", "dns:localhost", 0, 30));
         tlsListener = "127.0.0.1:" + SourceKafka.freePort();
@@ -87,7 +87,7 @@ class LinkCommandsST {
         settings.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT");
-        source = SourceKafka.start(folder.resolve("kafka"), settings);
+        source = SourceKafka.start(directory.resolve("kafka"), settings);
     }
 
     @AfterAll
@@ -99,7 +99,7 @@ class LinkCommandsST {
     void migratesATopicWithoutRevealingThePassword() throws Exception {
         String orders = topicWithRecords("orders", 3_000);
         String spare = topicWithRecords("spare", 10);
-        Path data = Files.createDirectories(folder.resolve("freshet")).resolve("data");
+        Path data = Files.createDirectories(directory.resolve("freshet")).resolve("data");
         int httpPort = SourceKafka.freePort();
         try (FreshetProcess freshet = FreshetProcess.start(
                         data,
@@ -184,7 +184,7 @@ class LinkCommandsST {
                 "link",
                 SourceSettings.PASSWORD,
                 PASSWORD));
-        try (LinkedCluster cluster = new LinkedCluster(folder.resolve("cluster"), 3, Map.of())) {
+        try (LinkedCluster cluster = new LinkedCluster(directory.resolve("cluster"), 3, Map.of())) {
             BrokerCommands commands = new BrokerCommands(Map.of("bootstrap.servers", cluster.bootstrap()));
             cluster.brokers.stop(1);
             assertThatThrownBy(() -> change(
@@ -208,7 +208,8 @@ class LinkCommandsST {
                     "add",
                     new LinkRequests.Add("old", new Link.Selection(List.of(topic), List.of(), false, false)));
             Batches.awaitEqual(source.admin(), cluster.admin(), topic);
-            assertThat(cluster.brokers.fleet.node(1).folder()).isDirectoryRecursivelyContaining("glob:**/link-keys/*");
+            assertThat(cluster.brokers.cluster.node(1).directory())
+                    .isDirectoryRecursivelyContaining("glob:**/link-keys/*");
         }
     }
 
@@ -229,7 +230,7 @@ class LinkCommandsST {
 
     private String config(String password) throws IOException {
         return Files.write(
-                        folder.resolve("source.properties"),
+                        directory.resolve("source.properties"),
                         List.of(
                                 "security.protocol = SASL_SSL ",
                                 "sasl.mechanism=PLAIN",

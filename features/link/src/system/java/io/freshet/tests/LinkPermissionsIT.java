@@ -32,13 +32,13 @@ import picocli.CommandLine;
 /** {@code freshet link} for users who authenticate with a password. */
 class LinkPermissionsIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private String address = "";
 
     @Test
     void onlyStatusIsAllowedWithoutAlter() throws Exception {
-        try (SmallServer server = PasswordServer.start(folder.resolve("data"));
+        try (SmallServer server = PasswordServer.start(directory.resolve("data"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", PasswordServer.plainAddress(server)))) {
             address = server.bootstrap().split(",", -1)[1];
             admin.createAcls(List.of(new AclBinding(
@@ -83,7 +83,7 @@ class LinkPermissionsIT {
 
     private Path config(String user) throws IOException {
         return Files.write(
-                folder.resolve(user + ".properties"),
+                directory.resolve(user + ".properties"),
                 List.of(
                         "security.protocol=SASL_PLAINTEXT",
                         "sasl.mechanism=PLAIN",

@@ -27,12 +27,12 @@ class RackAwareSourceST {
     private static final int RECORDS = 100;
 
     @Test
-    void copiesFromTheFollowerAndFromTheLeaderWhenTheFollowerFails(@TempDir Path folder) throws Exception {
+    void copiesFromTheFollowerAndFromTheLeaderWhenTheFollowerFails(@TempDir Path directory) throws Exception {
         Map<String, String> settings =
                 Map.of("broker.rack", "b", "link.secret", "the-secret-of-all-brokers", "metadata.mirror", "async");
-        try (SourceKafka leader = SourceKafka.start(folder.resolve("kafka-1"), inRack("a"));
-                SourceKafka follower = leader.addBroker(folder.resolve("kafka-2"), 2, inRack("b"));
-                BrokersInOneProcess freshet = new BrokersInOneProcess(folder.resolve("freshet"), 1, settings);
+        try (SourceKafka leader = SourceKafka.start(directory.resolve("kafka-1"), inRack("a"));
+                SourceKafka follower = leader.addBroker(directory.resolve("kafka-2"), 2, inRack("b"));
+                BrokersInOneProcess freshet = new BrokersInOneProcess(directory.resolve("freshet"), 1, settings);
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", leader.bootstrap()),
                         new StringSerializer(),

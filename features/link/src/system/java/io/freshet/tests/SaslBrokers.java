@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.command.local.LocalZones;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ public final class SaslBrokers {
         });
     }
 
-    private static String listeners(FleetNode node) {
+    private static String listeners(LocalClusterNode node) {
         try {
             return Utils.loadProps(node.propertiesFile().toString()).getProperty("listeners");
         } catch (IOException e) {

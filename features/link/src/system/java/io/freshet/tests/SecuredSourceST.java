@@ -54,7 +54,7 @@ class SecuredSourceST {
     private static final String AUDIT = "audit";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Future<RecordMetadata>> forwarded = new ArrayList<>();
     private Admin source;
@@ -64,13 +64,13 @@ class SecuredSourceST {
 
     @Test
     void copiesAndForwardsThroughFailuresOfTheSource() throws Exception {
-        Certificates authority = new Certificates(folder.resolve("certificates"));
+        Certificates authority = new Certificates(directory.resolve("certificates"));
         Path keys = authority.issue("kafka.p12", "CN=kafka", "ip:127.0.0.1", 0, 30);
         String address = "127.0.0.1:" + SourceKafka.freePort();
-        Path data = Files.createDirectories(folder.resolve("freshet")).resolve("data");
-        try (SourceKafka first = SourceKafka.start(folder.resolve("kafka-1"), settings(address, keys));
+        Path data = Files.createDirectories(directory.resolve("freshet")).resolve("data");
+        try (SourceKafka first = SourceKafka.start(directory.resolve("kafka-1"), settings(address, keys));
                 SourceKafka second = first.addBroker(
-                        folder.resolve("kafka-2"), 2, settings("127.0.0.1:" + SourceKafka.freePort(), keys));
+                        directory.resolve("kafka-2"), 2, settings("127.0.0.1:" + SourceKafka.freePort(), keys));
                 FreshetProcess freshet = FreshetProcess.start(
                         data,
                         "--override",
@@ -227,7 +227,7 @@ class SecuredSourceST {
 
     private String clientConfig(Certificates authority) throws IOException {
         return Files.write(
-                        folder.resolve("source.properties"),
+                        directory.resolve("source.properties"),
                         List.of(
                                 "security.protocol=SASL_SSL",
                                 "sasl.mechanism=SCRAM-SHA-512",

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas;
 
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.http.Viewer;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.http.HttpPermissions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.Caller;
@@ -17,8 +17,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** The sender of one HTTP request. A subject has the ACLs of its {@linkplain SubjectTopics topic}. Thread-safe. */
 final class AclCaller implements RegistryCaller {
-    private final Viewer reader;
-    private final Viewer writer;
+    private final HttpPermissions reader;
+    private final HttpPermissions writer;
     private final RegistryAccess access;
 
     /** Each entry costs a scan of all ACLs, and a list asks for it once per subject. */
@@ -28,7 +28,7 @@ final class AclCaller implements RegistryCaller {
      * @param reader may read everything if the listener does not authenticate
      * @param writer the same user, or {@code User:ANONYMOUS}
      */
-    AclCaller(Viewer reader, Viewer writer, RegistryAccess access) {
+    AclCaller(HttpPermissions reader, HttpPermissions writer, RegistryAccess access) {
         this.reader = reader;
         this.writer = writer;
         this.access = access;
@@ -43,7 +43,7 @@ final class AclCaller implements RegistryCaller {
         if (topic.isEmpty()) {
             return action == Action.READ || writer.seesCluster(AclOperation.ALTER);
         }
-        return viewer(action).sees(operation(action), ResourceType.TOPIC, topic)
+        return permissions(action).sees(operation(action), ResourceType.TOPIC, topic)
                 || (SubjectTopics.isImport(subject) && allowsOnImports(action));
     }
 
@@ -58,7 +58,7 @@ final class AclCaller implements RegistryCaller {
 
     private boolean hasOnSomeTopic(AclOperation operation) {
         return onSomeTopic.computeIfAbsent(
-                operation, ignored -> writer.rights().allowsSome(caller(), operation, ResourceType.TOPIC));
+                operation, ignored -> writer.permissions().allowsSome(caller(), operation, ResourceType.TOPIC));
     }
 
     @Override
@@ -73,7 +73,7 @@ final class AclCaller implements RegistryCaller {
         if (topic.isEmpty()) {
             requireOperator();
         } else {
-            viewer(action).require(operation(action), ResourceType.TOPIC, topic);
+            permissions(action).require(operation(action), ResourceType.TOPIC, topic);
         }
     }
 
@@ -85,7 +85,7 @@ final class AclCaller implements RegistryCaller {
 
     @Override
     public void audit(String change) {
-        Audit.changed(caller(), change);
+        AuditLog.changed(caller(), change);
     }
 
     private boolean mayChange() {
@@ -102,7 +102,7 @@ final class AclCaller implements RegistryCaller {
         return Objects.requireNonNull(writer.caller());
     }
 
-    private Viewer viewer(Action action) {
+    private HttpPermissions permissions(Action action) {
         return action == Action.READ ? reader : writer;
     }
 

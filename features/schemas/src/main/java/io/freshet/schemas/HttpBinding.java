@@ -4,8 +4,8 @@ package io.freshet.schemas;
 import io.freshet.broker.http.HttpCall;
 import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.common.runtime.Clock;
-import io.freshet.http.WebReply;
 import io.freshet.http.WebRequest;
+import io.freshet.http.WebResponse;
 import io.freshet.schemas.access.BuiltInRegistry;
 import io.freshet.schemas.access.RegistryAccess;
 import io.freshet.schemas.api.RegistryService;
@@ -42,7 +42,7 @@ final class HttpBinding implements RegistryRoutes.Handler {
     }
 
     @Override
-    public CompletionStage<WebReply> handle(HttpCall call, List<String> path) {
+    public CompletionStage<WebResponse> handle(HttpCall call, List<String> path) {
         long startNanos = clock.nanoTime();
         WebRequest request = call.request();
         return service.handle(new RegistryService.Request(
@@ -50,10 +50,10 @@ final class HttpBinding implements RegistryRoutes.Handler {
                         path,
                         parameters(request),
                         RegistryRoutes.text(request.body()),
-                        new AclCaller(call.viewer(), call.writer(), access)))
+                        new AclCaller(call.permissions(), call.writer(), access)))
                 .whenComplete((response, error) -> timerOf(response == null ? 500 : response.status())
                         .record(clock.nanoTime() - startNanos, TimeUnit.NANOSECONDS))
-                .thenApply(response -> WebReply.json(response.status(), response.body()));
+                .thenApply(response -> WebResponse.json(response.status(), response.body()));
     }
 
     /** The registry takes the values of a repeated parameter as lines. */

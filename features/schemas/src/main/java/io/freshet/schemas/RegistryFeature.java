@@ -19,7 +19,7 @@ public final class RegistryFeature implements Feature {
 
     public static Feature start(FeatureContext context) {
         context.shared().provide(BuiltInRegistry.class, new BuiltInRegistry());
- LazyRegistry registry = new LazyRegistry(() -> open(context));
+        LazyRegistry registry = new LazyRegistry(() -> open(context));
         BuiltInRegistry.of(context).serveWith(registry::handle);
         context.endpoints()
                 .registry()
@@ -37,7 +37,8 @@ public final class RegistryFeature implements Feature {
         BucketBackedStore store = BucketBackedStore.open(context);
         try {
             return new LazyRegistry.Opened(
-                    engine.open(new RegistryHost(store, BuiltInRegistry.of(context), services.clock(), services.meters())),
+                    engine.open(
+                            new RegistryHost(store, BuiltInRegistry.of(context), services.clock(), services.meters())),
                     store::close);
         } catch (RuntimeException | LinkageError e) {
             store.close();

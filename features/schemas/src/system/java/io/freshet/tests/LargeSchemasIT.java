@@ -28,13 +28,13 @@ class LargeSchemasIT {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void commitsOfAlmostTheMaximumSizeReachEveryBroker(@TempDir Path folder) throws Exception {
+    void commitsOfAlmostTheMaximumSizeReachEveryBroker(@TempDir Path directory) throws Exception {
         try (BrokersInOneProcess cluster =
-                new BrokersInOneProcess(folder, BROKERS, Map.of("http.listener", "127.0.0.1:0"))) {
+                new BrokersInOneProcess(directory, BROKERS, Map.of("http.listener", "127.0.0.1:0"))) {
             for (int id = 1; id <= BROKERS; id++) {
                 String body = JSON.writeValueAsString(Map.of("schemaType", "PROTOBUF", "schema", text(id), "id", id));
                 send(cluster, id, "POST", "/subjects/s" + id + "/versions?import=true", body);
-                assertThat(Files.size(folder.resolve("objects").resolve(RegistryObjects.key(id))))
+                assertThat(Files.size(directory.resolve("objects").resolve(RegistryObjects.key(id))))
                         .isGreaterThan(4_100_000);
             }
             for (int broker = 1; broker <= BROKERS; broker++) {

@@ -45,13 +45,13 @@ class SchemaPolicyIT {
     private static final int UNKNOWN = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final AtomicInteger failures = new AtomicInteger(2);
     private HttpServer registry;
     private SmallServer server;
 
-    /** It has the schema "string" for two subjects, and does not answer at first. */
+    /** The registry has the schema "string" under two subjects, and initially does not respond. */
     @BeforeEach
     void start() throws Exception {
         registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -71,7 +71,7 @@ class SchemaPolicyIT {
             exchange.close();
         });
         registry.start();
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
     }
 
     @AfterEach
@@ -108,16 +108,16 @@ class SchemaPolicyIT {
                 sent.add(producer.send(new ProducerRecord<>(topic, 0, null, value)));
             }
             producer.flush();
-            List<String> answers = new ArrayList<>();
+            List<String> responses = new ArrayList<>();
             for (Future<RecordMetadata> one : sent) {
                 try {
-                    answers.add("offset " + one.get().offset());
+                    responses.add("offset " + one.get().offset());
                 } catch (ExecutionException e) {
-                    answers.add((e.getCause() instanceof InvalidRecordException ? "invalid: " : "with it: ")
+                    responses.add((e.getCause() instanceof InvalidRecordException ? "invalid: " : "with it: ")
                             + e.getCause().getMessage());
                 }
             }
-            return answers;
+            return responses;
         }
     }
 
@@ -128,13 +128,14 @@ class SchemaPolicyIT {
         assertThat(produce("orders", value(ORDERS, 1), null, value(ORDERS, 9)))
                 .as("once the registry answers; a text that is too short is none of the policy's business")
                 .containsExactly("offset 0", "offset 1", "offset 2");
-        List<String> refused = produce("orders", value(ORDERS, 1), value(OTHERS, 1), new byte[] {1}, value(UNKNOWN, 1));
-        assertThat(refused.get(0)).startsWith("with it: ");
-        assertThat(refused.get(1))
+        List<String> rejected =
+                produce("orders", value(ORDERS, 1), value(OTHERS, 1), new byte[] {1}, value(UNKNOWN, 1));
+        assertThat(rejected.get(0)).startsWith("with it: ");
+        assertThat(rejected.get(1))
                 .startsWith("invalid: ")
                 .contains("not registered under subject orders-value", "register the schema");
-        assertThat(refused.get(2)).startsWith("invalid: ").contains("does not start with a schema ID");
-        assertThat(refused.get(3)).startsWith("invalid: ").contains("no schema with ID 3");
+        assertThat(rejected.get(2)).startsWith("invalid: ").contains("does not start with a schema ID");
+        assertThat(rejected.get(3)).startsWith("invalid: ").contains("no schema with ID 3");
         assertThat(produce("orders", value(ORDERS, 1))).containsExactly("offset 3");
     }
 
@@ -146,7 +147,7 @@ class SchemaPolicyIT {
         assertThat(produce("shown", value(ORDERS, 1))).containsExactly("offset 0");
         server.close();
         server = SmallServer.start(
-                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of(AllowedRegistries.KEY, ""));
+                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of(AllowedRegistries.KEY, ""));
 
         Clients clients = new Clients(server.bootstrap());
         assertThatThrownBy(() -> clients.createTopic("other", 1, policy("id")))

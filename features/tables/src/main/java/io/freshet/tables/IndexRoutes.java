@@ -5,10 +5,10 @@ import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.http.HttpCall;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebResponse;
 import io.freshet.tables.api.IndexAction;
 import io.freshet.tables.api.IndexStatus;
 import io.freshet.tables.api.TopicTable;
@@ -23,37 +23,37 @@ record IndexRoutes(FeatureContext context, TableTopics topics, LazyTableService 
     private static final String TOPIC = "topic";
     private static final String ACTION = "action";
 
-    void add(CatalogRights rights) {
-        context.endpoints().questions().add(SUBJECT, this::serve);
+    void add(AclCatalogPermissions permissions) {
+        context.endpoints().peerRequests().add(SUBJECT, this::serve);
         HttpRoutes routes = context.endpoints().http();
         routes.get(ROUTE, Permission.topic(AclOperation.READ), call -> forward(call, IndexAction.SCAN));
-        routes.delete(ROUTE, rights.onTopic(AclOperation.ALTER), call -> forward(call, IndexAction.DISCARD));
+        routes.delete(ROUTE, permissions.onTopic(AclOperation.ALTER), call -> forward(call, IndexAction.DISCARD));
     }
 
-    private CompletableFuture<WebReply> forward(HttpCall call, IndexAction action) {
+    private CompletableFuture<WebResponse> forward(HttpCall call, IndexAction action) {
         TopicTable table = find(call.variable(TOPIC));
         int publisher = TableTopics.publisher(table, context.metadata().image());
         if (publisher < 0) {
             return CompletableFuture.completedFuture(
-                    reply(IndexStatus.unavailable("no broker publishes the table; see freshet table info")));
+                    response(IndexStatus.unavailable("no broker publishes the table; see freshet table info")));
         }
-        Question question = new Question(SUBJECT, Map.of(TOPIC, table.topic(), ACTION, action.name()));
+        PeerRequest request = new PeerRequest(SUBJECT, Map.of(TOPIC, table.topic(), ACTION, action.name()));
         return context.cluster()
                 .peers()
-                .ask(publisher, question, IndexStatus.class)
+                .query(publisher, request, IndexStatus.class)
                 .exceptionally(error -> IndexStatus.unavailable(
                         String.valueOf(FreshetException.of(error).getMessage())))
-                .thenApply(IndexRoutes::reply);
+                .thenApply(IndexRoutes::response);
     }
 
-    private static WebReply reply(IndexStatus status) {
+    private static WebResponse response(IndexStatus status) {
         return HttpRoutes.json(status.state() == IndexStatus.State.pending ? 202 : 200, status);
     }
 
-    private CompletableFuture<Object> serve(Question question) {
-        return running.ask(service -> CompletableFuture.completedFuture(service.index(
-                find(question.parameters().getOrDefault(TOPIC, "")),
-                IndexAction.valueOf(question.parameters().getOrDefault(ACTION, "")))));
+    private CompletableFuture<Object> serve(PeerRequest request) {
+        return running.query(service -> CompletableFuture.completedFuture(service.index(
+                find(request.parameters().getOrDefault(TOPIC, "")),
+                IndexAction.valueOf(request.parameters().getOrDefault(ACTION, "")))));
     }
 
     private TopicTable find(String topic) {

@@ -56,7 +56,7 @@ final class LazyTableService implements AutoCloseable {
     }
 
     /** Calls the service, after starting it if necessary. Does not block. */
-    <T> CompletableFuture<T> ask(Function<TableService, CompletableFuture<T>> call) {
+    <T> CompletableFuture<T> query(Function<TableService, CompletableFuture<T>> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             starter.execute(() -> {

@@ -13,7 +13,7 @@ import java.util.Map;
 record QuorumCatalogStore(MetadataNode node) implements CatalogStore {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Asks the quorum first: somebody who has just heard of a commit, from any broker, must see it here. */
+    /** Queries the quorum first, so that a commit that a client has observed on any broker is visible here. */
     @Override
     public Map<String, String> entries(String prefix) {
         Waiting.on(

@@ -22,14 +22,14 @@ import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses records whose schemas are not those of the topic. A schema that this broker has not seen yet is asked for in the background, and the
- * producer sends the batch again, as its client does by itself.
+ * Rejects records whose schemas do not belong to the topic. A schema that this broker has not seen yet is fetched in the background, and
+ * the producer retries the batch automatically.
  *
- * @param key rule for keys, and {@code value}, for values; null if they have no schemas
+ * @param key the rule for keys, as {@code value} is for values; null if they have no schemas
  */
 record SchemaPolicy(
         SchemaChecks checks, @Nullable Rule key, @Nullable Rule value) implements RecordPolicy {
-    /** A batch may have millions, and the answer names each. */
+    /** A batch may have millions of invalid records, and the response lists each error. */
     private static final int MAX_ERRORS = 100;
 
     private static final int MAX_DECODED_BYTES =

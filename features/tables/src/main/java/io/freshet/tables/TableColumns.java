@@ -34,8 +34,8 @@ record TableColumns(
             TopicTable table = tables.get(i);
             TableState state = states.get(i);
             int writers = writerCounts.getOrDefault(table.topic(), 0);
-            last = last.thenCompose(previous ->
-                            TablePages.readable(state, () -> running.ask(service -> service.details(table))))
+            last = last.thenCompose(previous -> TableStatusEndpoints.readable(
+                            state, () -> running.query(service -> service.details(table))))
                     .handle((details, error) -> rows.add(
                             error == null
                                     ? new TableColumns(

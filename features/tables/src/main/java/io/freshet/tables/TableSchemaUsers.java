@@ -44,7 +44,7 @@ final class TableSchemaUsers implements SchemaUsers {
             return Waiting.on(
                     "Reading the table",
                     timeout,
-                    service.ask(running -> running.rejection(table, isKey, type, text, references)));
+                    service.query(running -> running.rejection(table, isKey, type, text, references)));
         });
     }
 

@@ -71,7 +71,7 @@ public final class TableTopics implements ImageListener {
                 || delta.topicsDelta() != null
                 || delta.clusterDelta() != null
                 || delta.featuresDelta() != null) {
-            tell(image);
+            notifyListeners(image);
         }
     }
 
@@ -80,7 +80,7 @@ public final class TableTopics implements ImageListener {
                 .ifPresentOrElse(table -> all.put(resource.name(), table), () -> all.remove(resource.name()));
     }
 
-    /** What {@code image} says about a topic; empty if there is none, or it is not to be a table. */
+    /** Looks up a topic in {@code image}. Returns empty if it does not exist or has no table configured. */
     public static Optional<TopicTable> in(MetadataImage image, String name) {
         TopicImage topic = image.topics().getTopic(name);
         Map<String, String> settings = TableKeys.settings(
@@ -102,7 +102,7 @@ public final class TableTopics implements ImageListener {
                 .orElse(table);
     }
 
-    private void tell(MetadataImage image) {
+    private void notifyListeners(MetadataImage image) {
         List<TopicTable> mine = new ArrayList<>();
         for (TopicTable table : all.values()) {
             if (publisher(table, image) == brokerId) {

@@ -21,17 +21,38 @@ import org.apache.kafka.common.config.ConfigDef;
 /** Publishes topics as Iceberg tables. */
 public final class TablesDefinition implements FeatureDefinition {
 
-@Override public Feature start(FeatureContext context) { return TablesFeature.start(context); }
+    @Override
+    public Feature start(FeatureContext context) {
+        return TablesFeature.start(context);
+    }
 
-@Override public void defineKeys(ConfigDef keys) { TableBrokerKeys.addTo(keys); CatalogKeys.addTo(keys); LineageKeys.addTo(keys); }
+    @Override
+    public void defineKeys(ConfigDef keys) {
+        TableBrokerKeys.addTo(keys);
+        CatalogKeys.addTo(keys);
+        LineageKeys.addTo(keys);
+    }
 
-@Override public List<Class<?>> commands() { return List.of(TableCommand.class, QueryCommand.class, RehearseCommand.class); }
+    @Override
+    public List<Class<?>> commands() {
+        return List.of(TableCommand.class, QueryCommand.class, RehearseCommand.class);
+    }
 
-@Override public List<String> validate(AbstractConfig config) { CatalogKeys.of(config); LineageKeys.check(config); return List.of(); }
+    @Override
+    public List<String> validate(AbstractConfig config) {
+        CatalogKeys.of(config);
+        LineageKeys.check(config);
+        return List.of();
+    }
 
-@Override public Optional<FeatureTopicKeys> topicKeys() { return Optional.of(new TableTopicKeys()); }
+    @Override
+    public Optional<FeatureTopicKeys> topicKeys() {
+        return Optional.of(new TableTopicKeys());
+    }
 
-@Override public List<MetricGroup> metrics() { return List.of(MetricGroup.of("Tables", """
+    @Override
+    public List<MetricGroup> metrics() {
+        return List.of(MetricGroup.of("Tables", """
                 freshet_table_age_seconds | topic | Maximum time that new records may have been waiting to be published. Alert when it is several times `table.lag.ms`
                 freshet_table_append_to_visible_seconds | topic | Histogram, per commit, of the maximum time that a record may have waited since it was appended or since this broker took over the table
                 freshet_table_event_to_visible_seconds | topic | Histogram, per commit, of the age of the oldest record, based on its timestamp
@@ -62,6 +83,6 @@ public final class TablesDefinition implements FeatureDefinition {
                 freshet_table_lineage_failures_total | receiver | Failed attempts to send a lineage event
                 freshet_table_lineage_dropped_total | receiver | Lineage events that were discarded because they were rejected, their retries failed, or the queue was full
                 freshet_table_lineage_read_failures_total | | Failed reads of table metadata for lineage events
-                """)); }
-
+                """));
+    }
 }

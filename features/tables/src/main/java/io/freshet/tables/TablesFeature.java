@@ -68,7 +68,7 @@ public final class TablesFeature implements Feature {
         context.topics()
                 .retentionGuards()
                 .add(new UnpublishedRecords(
-                        tables.topics, table -> tables.service.ask(running -> running.publishedOffsets(table))));
+                        tables.topics, table -> tables.service.query(running -> running.publishedOffsets(table))));
         return tables;
     }
 
@@ -81,11 +81,11 @@ public final class TablesFeature implements Feature {
     public void onServing(BrokerStatus status) {
         WriterPeers peers = new WriterPeers(context);
         peers.serve(service);
-        new TablePages(topics, service, missing, peers, this::lag)
+        new TableStatusEndpoints(topics, service, missing, peers, this::lag)
                 .addTo(context.endpoints().http());
-        CatalogRights rights = new CatalogRights(topics, catalogAccess(context.config()));
-        new CatalogPages(service, rights).addTo(context.endpoints().http());
-        new IndexRoutes(context, topics, service).add(rights);
+        AclCatalogPermissions permissions = new AclCatalogPermissions(topics, catalogAccess(context.config()));
+        new CatalogEndpoints(service, permissions).addTo(context.endpoints().http());
+        new IndexRoutes(context, topics, service).add(permissions);
         synchronized (this) {
             isServing = true;
             if (!assigned.isEmpty()) {
@@ -94,14 +94,14 @@ public final class TablesFeature implements Feature {
         }
     }
 
-    private static CatalogRights.Access catalogAccess(ServerConfig config) {
+    private static AclCatalogPermissions.Access catalogAccess(ServerConfig config) {
         return switch (config.kafka().getString(TableBrokerKeys.TABLE_CATALOG_ACCESS)) {
-            case "write" -> CatalogRights.Access.WRITE;
+            case "write" -> AclCatalogPermissions.Access.WRITE;
             case "auto" ->
                 config.isHttpForThisMachine()
-                        ? CatalogRights.Access.WRITE
-                        : CatalogRights.Access.WRITE_IF_AUTHENTICATED;
-            default -> CatalogRights.Access.READ;
+                        ? AclCatalogPermissions.Access.WRITE
+                        : AclCatalogPermissions.Access.WRITE_IF_AUTHENTICATED;
+            default -> AclCatalogPermissions.Access.READ;
         };
     }
 
@@ -127,7 +127,7 @@ public final class TablesFeature implements Feature {
         if (!isServing || !assigned.equals(tables)) {
             return;
         }
-        service.ask(running -> {
+        service.query(running -> {
                     AllowedRegistries registries =
                             AllowedRegistries.of(context.config().kafka());
                     running.publish(tables.stream()

@@ -44,14 +44,14 @@ final class UnpublishedRecords implements RetentionGuard {
             known.remove(partition.topic());
             return Long.MAX_VALUE;
         }
-        ask(table.get());
+        query(table.get());
         Known last = known.get(partition.topic());
         return last == null || !last.table.equals(table.get())
                 ? 0
                 : last.offsets.getOrDefault(partition.partition(), 0L);
     }
 
-    private void ask(TopicTable table) {
+    private void query(TopicTable table) {
         if (!inFlight.add(table.topic())) {
             return;
         }

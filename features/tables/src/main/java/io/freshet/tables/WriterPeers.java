@@ -2,7 +2,7 @@
 package io.freshet.tables;
 
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.schemas.access.AllowedRegistries;
 import io.freshet.tables.api.TableCluster;
 import io.freshet.tables.api.TopicTable;
@@ -26,31 +26,31 @@ record WriterPeers(FeatureContext context) implements TableCluster {
     CompletableFuture<Map<String, Integer>> writerCounts(List<TopicTable> tables) {
         MetadataImage image = context.metadata().image();
         Map<String, Integer> counts = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] asked = tables.stream()
+        CompletableFuture<?>[] requested = tables.stream()
                 .map(table -> TableTopics.publisher(table, image))
                 .distinct()
                 .filter(broker -> TableTopics.isRunning(broker, image))
                 .map(broker -> context.cluster()
                         .peers()
-                        .ask(broker, Question.about(COUNTS), Counts.class)
+                        .query(broker, PeerRequest.about(COUNTS), Counts.class)
                         .thenAccept(received -> counts.putAll(received.byTopic)))
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(asked).handle((done, error) -> counts);
+        return CompletableFuture.allOf(requested).handle((done, error) -> counts);
     }
 
     void serve(LazyTableService service) {
         context.endpoints()
-                .questions()
+                .peerRequests()
                 .add(
                         COUNTS,
-                        question -> service.ask(
+                        request -> service.query(
                                 running -> CompletableFuture.completedFuture(new Counts(running.writerCounts()))));
         context.endpoints()
-                .questions()
+                .peerRequests()
                 .add(
                         SUBJECT,
-                        question -> service.ask(running -> CompletableFuture.completedFuture(
-                                running.serveCommitter(question.parameters().getOrDefault(REQUEST, "{}")))));
+                        request -> service.query(running -> CompletableFuture.completedFuture(
+                                running.serveCommitter(request.parameters().getOrDefault(REQUEST, "{}")))));
     }
 
     @Override
@@ -78,6 +78,8 @@ record WriterPeers(FeatureContext context) implements TableCluster {
 
     @Override
     public CompletableFuture<String> send(int brokerId, String request) {
-        return context.cluster().peers().ask(brokerId, new Question(SUBJECT, Map.of(REQUEST, request)), String.class);
+        return context.cluster()
+                .peers()
+                .query(brokerId, new PeerRequest(SUBJECT, Map.of(REQUEST, request)), String.class);
     }
 }

@@ -38,11 +38,11 @@ class BusyMachineTablesST {
 
     @Test
     @Timeout(300)
-    void aTableAdvancesWhileAllCoresAreBusy(@TempDir Path folder) throws Exception {
+    void aTableAdvancesWhileAllCoresAreBusy(@TempDir Path directory) throws Exception {
         http = "localhost:" + FreshetProcess.freePort();
         ExecutorService busy = Executors.newCachedThreadPool();
         try (FreshetProcess server = FreshetProcess.start(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         "--override=http.listener=" + http,
                         "--override=table.writer.cpu.percent=20");
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {

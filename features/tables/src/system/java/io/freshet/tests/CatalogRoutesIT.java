@@ -92,7 +92,7 @@ class CatalogRoutesIT {
                         allow("alice", "shop.metrics", AclOperation.CREATE)))
                 .all()
                 .get();
-        Map<String, String> login = Map.of(
+        Map<String, String> authentication = Map.of(
                 "security.protocol", "SASL_PLAINTEXT",
                 "sasl.mechanism", "PLAIN",
                 "sasl.jaas.config",
@@ -101,7 +101,7 @@ class CatalogRoutesIT {
                 Map.of("table.name", "payments"),
                 Map.of("table.namespace", "shop"),
                 Map.of("automq.table.topic.namespace", "fresh"));
-        try (Admin alice = new Clients(server.bootstrap().split(",", -1)[1], login).admin()) {
+        try (Admin alice = new Clients(server.bootstrap().split(",", -1)[1], authentication).admin()) {
             for (Map<String, String> configs : denied) {
                 assertDenied(alice.createTopics(List.of(new NewTopic("alices", 1, (short) 1).configs(configs)))
                         .all());

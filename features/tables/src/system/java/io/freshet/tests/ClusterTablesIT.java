@@ -53,18 +53,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Topics that a server makes tables of, and its catalog as other programs see it. */
 @Slow.Tables
 class ClusterTablesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, String> AS_TEXT =
             Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "500");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer server;
 
     @BeforeEach
     void start() {
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
     }
 
     @AfterEach
@@ -90,7 +90,7 @@ class ClusterTablesIT {
     }
 
     private void awaitRows(String topic, int rows) {
-        await().atMost(PATIENCE).until(() -> state(topic).path("rows").asInt() == rows);
+        await().atMost(TIMEOUT).until(() -> state(topic).path("rows").asInt() == rows);
     }
 
     private long verifiedRows(String table) {
@@ -119,10 +119,10 @@ class ClusterTablesIT {
         halting.put("table.errors", "halt");
         clients.createTopic("pictures", 2, halting);
         write("pictures", 2, new byte[] {(byte) 0xff, (byte) 0xd8});
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> state("pictures").path("status").asText().equals("paused"));
         assertThat(state("pictures").get("reason").asText()).contains("table.errors=table");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(server.text("/metrics"))
                         .contains(
                                 "freshet_table_paused{topic=\"pictures\"} 1.0",
@@ -130,7 +130,7 @@ class ClusterTablesIT {
 
         write("orders", 500, "Grüße".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 500);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(server.text("/metrics"))
                         .containsPattern("freshet_table_files_total.topic=.orders.. [1-9]")
                         .containsPattern(
@@ -139,7 +139,7 @@ class ClusterTablesIT {
                                 "freshet_table_event_to_visible_seconds_bucket.topic=.orders.,le=.120.0.. [1-9]"));
         server.close();
         server = SmallServer.start(
-                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
         write("orders", 100, "again".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 600);
         assertThat(verifiedRows("topics.orders")).isEqualTo(600);
@@ -158,7 +158,7 @@ class ClusterTablesIT {
                 producer.send(new ProducerRecord<>("orders", 0, null, null, new byte[] {'b'}, headers));
             }
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> state("orders").path("status").asText().equals("paused"));
         assertThat(state("orders").get("reason").asText()).contains("batch at offset 301", "seek --to 0:351");
         assertThat(state("orders").get("rows").asInt()).isEqualTo(601);
@@ -167,7 +167,7 @@ class ClusterTablesIT {
         try (ConsumerLog log = ConsumerLog.open("orders", Map.of("bootstrap.servers", server.bootstrap()))) {
             log.seek(Map.of(0, 351L));
             await().pollInSameThread()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> log.poll(Duration.ofMillis(200)).size() == 1);
         }
     }
@@ -188,16 +188,16 @@ class ClusterTablesIT {
         assertThat(verifiedRows("topics.orders")).isEqualTo(300);
         assertThat(writers()).hasSize(1);
         server.close();
-        await().atMost(PATIENCE).until(() -> writers().isEmpty());
+        await().atMost(TIMEOUT).until(() -> writers().isEmpty());
         start();
     }
 
     @Test
     void tablesThatWaitForTheirRegistryOnAllThreadsLetAnotherGoOn() throws Exception {
         HttpServer registry = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        Set<String> asked = ConcurrentHashMap.newKeySet();
+        Set<String> requested = ConcurrentHashMap.newKeySet();
         registry.createContext("/schemas/", request -> {
-            asked.add(request.getRequestURI().getPath());
+            requested.add(request.getRequestURI().getPath());
             request.sendResponseHeaders(503, -1);
             request.close();
         });
@@ -213,7 +213,7 @@ class ClusterTablesIT {
                 clients.createTopic("waiting" + id, 2, avro);
                 write("waiting" + id, 1, new byte[] {0, 0, 0, 0, id, 0});
             }
-            await().atMost(PATIENCE).until(() -> asked.size() == 2);
+            await().atMost(TIMEOUT).until(() -> requested.size() == 2);
 
             clients.createTopic("orders", 2, AS_TEXT);
             write("orders", 10, new byte[] {'a'});

@@ -25,12 +25,13 @@ class ManyTablesIT {
             IntStream.range(0, 24).mapToObj(i -> "t" + i).toList();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void idleTablesResumeForNewRecordsAndForTheEndOfATransaction() throws Exception {
         Map<String, String> settings = Map.of("table.writer.slots", "1", "table.writer.process", "false");
-        try (SmallServer server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (SmallServer server =
+                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
             Clients clients = new Clients(server.bootstrap());
             for (String topic : TOPICS) {
                 clients.createTopic(

@@ -15,7 +15,7 @@ import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.PartitionProgress;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rehearsal.OtherEngine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,11 +68,11 @@ class PyIcebergST {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer startServer() throws Exception {
         return SmallServer.start(
-                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
     }
 
     /** Format 2 has position deletes, and format 3 deletion vectors. */
@@ -132,7 +132,10 @@ class PyIcebergST {
             latest.publish("a", "{\"n\": 3}");
             latest.publishBytes("b", null);
             try (Warehouse warehouse = Warehouse.of(CatalogAddress.of(server.http()))) {
-                Tables.maintain(warehouse, TableName.ofTopic("latest"), new Upkeep.Limits(1 << 20, Duration.ofDays(3)));
+                Tables.maintain(
+                        warehouse,
+                        TableName.ofTopic("latest"),
+                        new TableMaintenance.Limits(1 << 20, Duration.ofDays(3)));
             }
 
             Map<String, JsonNode> rows =

@@ -42,11 +42,11 @@ class RebuiltTablesIT {
             Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "200");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer start(Path data) {
         Map<String, String> settings = new HashMap<>();
-        settings.put("storage.uri", folder.resolve("bucket").toUri().toString());
+        settings.put("storage.uri", directory.resolve("bucket").toUri().toString());
         settings.put("wal.lanes", "s3");
         settings.put("wal.lane", "s3");
         settings.put("metadata.mirror", "off");
@@ -98,17 +98,17 @@ class RebuiltTablesIT {
     @Test
     void tablesAndTheirNamesComeBackAndPublishingGoesOn() throws Exception {
         Uuid emptyId;
-        try (SmallServer server = start(folder.resolve("data"))) {
+        try (SmallServer server = start(directory.resolve("data"))) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, TABLE);
             produce(server, 5);
             awaitRows(server, 5);
             emptyId = createTopicWithAnEmptyTable(server);
         }
         Path map = Files.writeString(
-                folder.resolve("map.json"),
+                directory.resolve("map.json"),
                 "[{\"streamId\":1,\"topic\":\"" + TOPIC + "\",\"partition\":0},"
                         + "{\"streamId\":2,\"topic\":\"empty\",\"partition\":0}]");
-        Path rebuilt = folder.resolve("rebuilt");
+        Path rebuilt = directory.resolve("rebuilt");
         StringWriter output = new StringWriter();
         int code = new CommandLine(new StorageCommand())
                 .setOut(new PrintWriter(output))
@@ -116,7 +116,7 @@ class RebuiltTablesIT {
                         "fsck",
                         "--rebuild",
                         "--bucket",
-                        folder.resolve("bucket").toUri().toString(),
+                        directory.resolve("bucket").toUri().toString(),
                         "--data",
                         rebuilt.toString(),
                         "--map",

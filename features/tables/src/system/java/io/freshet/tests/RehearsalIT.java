@@ -25,12 +25,12 @@ import picocli.CommandLine;
 @Slow.Tables
 class RehearsalIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void allHoldsAndNothingIsLeftBehind() throws Exception {
         try (SmallServer server = SmallServer.start(
-                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"))) {
+                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"))) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("orders", 2, Map.of("table.value.format", "json"));
             try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
@@ -70,7 +70,7 @@ class RehearsalIT {
                 assertThat(admin.listTopics().names().get()).containsExactly("orders");
             }
             assertThat(server.text("/iceberg/v1/namespaces")).doesNotContain("rehearsal");
-            assertThat(folder.resolve("data/objects/tables"))
+            assertThat(directory.resolve("data/objects/tables"))
                     .satisfiesAnyOf(
                             tables -> assertThat(tables).doesNotExist(),
                             tables -> assertThat(tables).isEmptyDirectory());

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class StalledTablesST {
     @TempDir
-    Path folder;
+    Path directory;
 
     private String http;
     private Clients clients;
@@ -43,7 +43,7 @@ class StalledTablesST {
     void theStatusShowsTheReasonAndOtherTablesContinue() throws Exception {
         http = "localhost:" + FreshetProcess.freePort();
         try (FreshetProcess server = FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 Map.of("KAFKA_HEAP_OPTS", "-Xmx256m -XX:MaxDirectMemorySize=256m"),
                 "--override=http.listener=" + http)) {
             clients = new Clients(server.bootstrap());
@@ -96,12 +96,12 @@ class StalledTablesST {
         send("healthy", "{\"id\":2}");
         awaitRows("healthy", 2);
         awaitRows("large", 2);
-        patiently().until(() -> page("large").at("/details/deadLetterCount").asInt() == 1);
+        awaitLong().until(() -> page("large").at("/details/deadLetterCount").asInt() == 1);
         awaitStatus("large", "incomplete", "1 record is a dead letter");
     }
 
     private void theWriterIsSuspended(FreshetProcess server) throws Exception {
-        patiently()
+        awaitLong()
                 .until(() -> server.tableWriter()
                                 .flatMap(ProcessHandle::parent)
                                 .orElseThrow()
@@ -134,21 +134,21 @@ class StalledTablesST {
         }
     }
 
-    private static ConditionFactory patiently() {
+    private static ConditionFactory awaitLong() {
         return await().atMost(Duration.ofMinutes(4))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions();
     }
 
     private void awaitRows(String topic, int rows) {
-        patiently().untilAsserted(() -> {
+        awaitLong().untilAsserted(() -> {
             JsonNode state = page(topic).path("summary");
             assertThat(state.path("rows").asInt()).as(state.toString()).isEqualTo(rows);
         });
     }
 
     private void awaitStatus(String topic, String status, String reason) throws IOException {
-        patiently()
+        awaitLong()
                 .untilAsserted(() -> assertThat(page(topic).path("summary").toString())
                         .contains("\"status\":\"" + status + "\"", reason));
         System.out.println(page(topic).path("summary"));

@@ -27,18 +27,18 @@ import picocli.CommandLine;
 
 /** What an operator does with a table of a running server, by the commands as they are typed. */
 class TableCommandsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TOPIC = "orders";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer server;
 
     /** Only the commands for key indexes call the writer, so the other tests save the start of its process. */
     private void startServer(boolean hasWriterProcess) throws Exception {
         server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of("table.writer.process", Boolean.toString(hasWriterProcess)));
@@ -89,12 +89,12 @@ class TableCommandsIT {
         return out.toString();
     }
 
-    private void awaitSound(String sum) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(run("verify")).contains("Sound: " + sum));
+    private void awaitIntact(String sum) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("verify")).contains("Sound: " + sum));
     }
 
     private void awaitDeadLetters(int count) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> server.text("/metrics")
                         .contains("freshet_table_dead_letters{topic=\"orders\"} " + count + ".0"));
     }
@@ -117,7 +117,7 @@ class TableCommandsIT {
                     .all()
                     .get();
         }
-        await().atMost(PATIENCE).until(() -> run("dlq replay").contains("1 became rows"));
+        await().atMost(TIMEOUT).until(() -> run("dlq replay").contains("1 became rows"));
         assertThat(run("info")).contains(" published ");
         awaitDeadLetters(0);
     }
@@ -126,26 +126,26 @@ class TableCommandsIT {
     void aTableIsPausedWrittenAgainAndSetAhead() throws Exception {
         start(false);
         write("{\"id\": 1}", "no JSON");
-        awaitSound("1 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 2 offsets");
+        awaitIntact("1 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 2 offsets");
         assertThat(run("dlq list")).contains("no JSON", "not valid JSON", "1 dead letters");
 
         run("pause", "--reason", "a test");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> server.text("/metrics").contains("freshet_table_paused{topic=\"orders\"} 1.0"));
         assertThat(run("info")).contains("paused", "a test");
         write("{\"id\": 2}", "{\"id\": 3}", "{\"id\": 4}");
         assertThat(run("seek", "--to", "0:4", "--dry-run")).contains("from offset 2 forward to 4");
         run("seek", "--to", "0:4");
         run("resume");
-        awaitSound("2 rows + 0 replaced + 1 dead letters + 2 skipped + 0 gaps + 0 lost = 5 offsets");
+        awaitIntact("2 rows + 0 replaced + 1 dead letters + 2 skipped + 0 gaps + 0 lost = 5 offsets");
 
         assertThat(run("dlq replay")).contains("0 became rows", "1 are still invalid");
         assertThat(run("backfill")).contains("4 rows replaced 2 old rows");
-        awaitSound("4 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 5 offsets");
+        awaitIntact("4 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 5 offsets");
         assertThat(run("backfill", "--abort")).contains("There is no backfill");
 
         assertThat(run("dlq discard", "--reason", "not valid JSON")).contains("Discarded 1 dead letters");
-        awaitSound("4 rows + 0 replaced + 0 dead letters + 1 skipped + 0 gaps + 0 lost = 5 offsets");
+        awaitIntact("4 rows + 0 replaced + 0 dead letters + 1 skipped + 0 gaps + 0 lost = 5 offsets");
         assertThat(run("info")).contains(" published ");
     }
 
@@ -168,7 +168,7 @@ class TableCommandsIT {
                                 "500"));
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             producer.send(new ProducerRecord<>(topic, new byte[] {1}, new byte[] {1}));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(runOn(topic, "info"))
                             .contains(
                                     " published ", "writes equality deletes", "table convert --topic customers --http")
@@ -187,12 +187,12 @@ class TableCommandsIT {
             assertThat(runOn(topic, "info")).contains("writes position deletes").doesNotContain("convert");
             producer.send(new ProducerRecord<>(topic, new byte[] {1}, new byte[] {2}));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(runOn(topic, "verify"))
                         .contains("Key index matches: 1 keys", "Sound: 1 rows + 1 replaced"));
 
         runOn(topic, "pause", "--reason", "a test");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> server.text("/metrics").contains("freshet_table_paused{topic=\"customers\"} 1.0"));
         assertThat(runOn(topic, "reindex")).contains("Discarded the key index");
         assertThat(runOn(topic, "verify")).contains("Key index skipped: the publisher has no complete index", "Sound:");
@@ -201,7 +201,7 @@ class TableCommandsIT {
     @Test
     void aTableInADirectoryIsRewrittenWithTheOptionsOfPublish() throws Exception {
         start(false);
-        String warehouse = folder.resolve("warehouse").toString();
+        String warehouse = directory.resolve("warehouse").toString();
         String types = "--column-types=price:decimal(10,2)";
         write("{\"price\": 5}");
         run("publish", "--warehouse", warehouse, "--value-format", "json", "--until-caught-up");

@@ -40,7 +40,7 @@ class TableWritersIT {
     private static final int PARTITIONS = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private int produced;
@@ -48,7 +48,7 @@ class TableWritersIT {
     @Test
     void eachLeaderWritesItsPartitionAndTheTableOutlivesAWriter() throws Exception {
         try (BrokersInOneProcess cluster = new BrokersInOneProcess(
-                        folder,
+                        directory,
                         3,
                         Map.of("http.listener", "127.0.0.1:0", "balance.enabled", "false"),
                         Map.of(),
@@ -113,7 +113,7 @@ class TableWritersIT {
         return await().ignoreExceptions() // the brokers delete files meanwhile
                 .until(
                         () -> {
-                            try (Stream<Path> files = Files.walk(folder)) {
+                            try (Stream<Path> files = Files.walk(directory)) {
                                 return files.map(file -> file.getFileName().toString())
                                         .filter(name -> name.endsWith(".parquet"))
                                         .map(name -> name.replaceAll("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-", ""))

@@ -12,7 +12,7 @@ import io.freshet.tables.engine.TableRange;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.topic.ConsumerLog;
 import io.freshet.tables.engine.topic.TopicLog;
 import java.io.BufferedReader;
@@ -45,7 +45,7 @@ class TablesST {
     private static final int LIVES = Integer.getInteger("freshet.table.kills", 4);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SmallServer server;
     private KafkaProducer<byte[], byte[]> producer;
@@ -54,7 +54,7 @@ class TablesST {
     @BeforeEach
     void start() throws Exception {
         server = SmallServer.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
@@ -102,7 +102,7 @@ class TablesST {
                 "--bootstrap-server",
                 server.bootstrap(),
                 "--warehouse",
-                folder.resolve("warehouse").toString(),
+                directory.resolve("warehouse").toString(),
                 "--topic",
                 "orders"));
         words.addAll(Arrays.asList(options));
@@ -163,7 +163,7 @@ class TablesST {
         Map<String, String> client = Map.of("bootstrap.servers", server.bootstrap());
         TableName name = TableName.parse("topics.orders");
         PublishSettings settings = PublishSettings.of("orders", name, Map.of()).endingWhenCaughtUp(true);
-        try (Warehouse warehouse = Warehouse.create(folder.resolve("warehouse"));
+        try (Warehouse warehouse = Warehouse.create(directory.resolve("warehouse"));
                 TopicLog log = ConsumerLog.open("orders", client);
                 TopicLog all = log.withAborted()) {
             Tables.publish(warehouse, all, settings, () -> false, commit -> {});
@@ -180,14 +180,14 @@ class TablesST {
     /** Afterwards each Parquet file belongs to a snapshot. */
     private void removeWhatKillsHaveLeft() throws IOException {
         TableName name = TableName.parse("topics.orders");
-        try (Warehouse warehouse = Warehouse.open(folder.resolve("warehouse"))) {
-            System.out.println(
-                    LIVES + " kills: " + Tables.maintain(warehouse, name, new Upkeep.Limits(1 << 20, Duration.ZERO)));
+        try (Warehouse warehouse = Warehouse.open(directory.resolve("warehouse"))) {
+            System.out.println(LIVES + " kills: "
+                    + Tables.maintain(warehouse, name, new TableMaintenance.Limits(1 << 20, Duration.ZERO)));
             long added = 0;
             for (Snapshot snapshot : warehouse.open(name).snapshots()) {
                 added += Long.parseLong(snapshot.summary().getOrDefault("added-data-files", "0"));
             }
-            try (Stream<Path> files = Files.walk(folder.resolve("warehouse"))) {
+            try (Stream<Path> files = Files.walk(directory.resolve("warehouse"))) {
                 assertThat(files.filter(file -> file.toString().endsWith(".parquet"))
                                 .count())
                         .isEqualTo(added);

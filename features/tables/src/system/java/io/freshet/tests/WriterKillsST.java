@@ -8,7 +8,7 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.verify.TableReport;
 import io.freshet.tables.engine.verify.TableReport.PartitionReport;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class WriterKillsST {
     private final Random random = new Random(Long.getLong("freshet.seed", 1));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String http;
     private long rows;
@@ -62,38 +62,38 @@ class WriterKillsST {
                 for (int life = 0; life < KILLS; life++) {
                     writeUntilKilled(server, producer, life);
                 }
-                patiently().until(() -> {
+                awaitLong().until(() -> {
                     write(producer, KILLS);
                     return compactions() > 0;
                 });
             }
-            patiently().untilAsserted(() -> assertSound(server));
+            awaitLong().untilAsserted(() -> assertIntact(server));
             server.stop();
         }
         // Files of any age may be taken for left over only while the broker's own maintenance writes none.
         try (FreshetProcess server = start(Duration.ofDays(1).toMillis())) {
             removeWhatKillsHaveLeft();
-            assertSound(server);
+            assertIntact(server);
         }
     }
 
     private FreshetProcess start(long maintenanceIntervalMs) throws IOException, InterruptedException {
         return FreshetProcess.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--override=http.listener=" + http,
                 "--override=transaction.state.log.num.partitions=1",
                 "--override=table.maintenance.interval.ms=" + maintenanceIntervalMs);
     }
 
-    private static ConditionFactory patiently() {
+    private static ConditionFactory awaitLong() {
         return await().atMost(Duration.ofSeconds(120)).ignoreExceptions();
     }
 
-    /** Each third time the broker dies, and its writer must end by itself. */
+    /** Every third time the broker is killed, and its writer must exit automatically. */
     private void writeUntilKilled(FreshetProcess server, KafkaProducer<byte[], byte[]> producer, int life)
             throws Exception {
         int before = snapshots(ORDERS).size();
-        patiently().until(() -> {
+        awaitLong().until(() -> {
             write(producer, life);
             return snapshots(ORDERS).size() > before && server.tableWriter().isPresent();
         });
@@ -110,7 +110,7 @@ class WriterKillsST {
         } else {
             writer.destroyForcibly();
         }
-        patiently().until(() -> !FreshetProcess.isTableWriter(writer));
+        awaitLong().until(() -> !FreshetProcess.isTableWriter(writer));
     }
 
     /** One transaction, which is aborted now and then. Lives have fields of their own, and some records are no JSON. */
@@ -147,7 +147,7 @@ class WriterKillsST {
                 .count();
     }
 
-    private void assertSound(FreshetProcess server) {
+    private void assertIntact(FreshetProcess server) {
         TableReport report = Tables.verify(
                 CatalogAddress.of(http),
                 ORDERS,
@@ -167,12 +167,12 @@ class WriterKillsST {
         System.out.printf(
                 "%d kills, %d rows, %d dead letters, %d compactions%n", KILLS, rows, deadLetters, compactions());
         try (Warehouse warehouse = Warehouse.of(CatalogAddress.of(http))) {
-            System.out.println(Tables.maintain(warehouse, ORDERS, new Upkeep.Limits(1 << 20, Duration.ZERO)));
+            System.out.println(Tables.maintain(warehouse, ORDERS, new TableMaintenance.Limits(1 << 20, Duration.ZERO)));
         }
         long added = Stream.concat(snapshots(ORDERS).stream(), snapshots(ORDERS.deadLetters()).stream())
                 .mapToLong(snapshot -> Long.parseLong(snapshot.summary().getOrDefault("added-data-files", "0")))
                 .sum();
-        assertThat(Directories.walkAlive(folder.resolve("data")).stream()
+        assertThat(Directories.walkAlive(directory.resolve("data")).stream()
                         .filter(file -> file.toString().endsWith(".parquet"))
                         .count())
                 .isEqualTo(added);

@@ -18,17 +18,33 @@ import org.apache.kafka.image.MetadataImage;
 /** Serves clients from brokers of their own availability zone. */
 public final class ZonesDefinition implements FeatureDefinition {
 
-@Override public Feature start(FeatureContext context) { context.shared().provide(ClientRouting.class, image -> isRouting(context.config().kafka(), image)); return ZonesFeature.start(context); }
+    @Override
+    public Feature start(FeatureContext context) {
+        context.shared()
+                .provide(
+                        ClientRouting.class, image -> isRouting(context.config().kafka(), image));
+        return ZonesFeature.start(context);
+    }
 
-private static boolean isRouting(AbstractConfig file, MetadataImage image) {
- var dynamic = image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, ""));
- return FreshetVersion.of(image) >= FreshetVersion.ZONES && ZoneSettings.of(file, dynamic).routing() != ZoneSettings.Routing.OFF; }
+    private static boolean isRouting(AbstractConfig file, MetadataImage image) {
+        var dynamic = image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, ""));
+        return FreshetVersion.of(image) >= FreshetVersion.ZONES
+                && ZoneSettings.of(file, dynamic).routing() != ZoneSettings.Routing.OFF;
+    }
 
-@Override public void defineKeys(ConfigDef keys) { ZoneSettings.addTo(keys); }
+    @Override
+    public void defineKeys(ConfigDef keys) {
+        ZoneSettings.addTo(keys);
+    }
 
-@Override public Set<String> dynamicKeys() { return ZoneSettings.NAMES; }
+    @Override
+    public Set<String> dynamicKeys() {
+        return ZoneSettings.NAMES;
+    }
 
-@Override public List<MetricGroup> metrics() { return List.of(MetricGroup.of("Zones", """
+    @Override
+    public List<MetricGroup> metrics() {
+        return List.of(MetricGroup.of("Zones", """
                 freshet_zone_bytes_total | kind, from, to | Record bytes sent over the network between zones: `produce` and `fetch` between a client and a broker, `relay` and `tail` between brokers. A client without a zone is `unknown`. Only brokers with `broker.rack` report zone metrics
                 freshet_zone_routing_enabled | | 1 while `zone.routing` is in effect on this broker
                 freshet_zone_proxied_bytes_total | kind | Record bytes that this broker received (`produce`) or served (`fetch`) for leaders in other zones
@@ -38,6 +54,6 @@ private static boolean isRouting(AbstractConfig file, MetadataImage image) {
                 freshet_zone_relay_errors_total | reason | Failures of this broker as a relay: `put` or `get` of an object, an unreachable `owner`, or `full` memory
                 freshet_zone_store_writes_total | kind | Objects that this broker wrote as a relay
                 freshet_zone_store_reads_total | kind | Object store requests that read a relay's object (`relay`), or a slot of another broker from the object store (`tail`) or from a WAL store (`wal`)
-                """)); }
-
+                """));
+    }
 }

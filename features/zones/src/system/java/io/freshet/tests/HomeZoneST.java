@@ -28,9 +28,9 @@ class HomeZoneST {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
-    void tableWritersReadInTheirZoneAndPartitionsMoveToTheirProducer(@TempDir Path folder) throws Exception {
+    void tableWritersReadInTheirZoneAndPartitionsMoveToTheirProducer(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of("http.listener", "127.0.0.1:0", "table.writer.process", "false");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(folder, 2, settings, LocalZones.parse("a,b"));
+        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 2, settings, LocalZones.parse("a,b"));
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "client.id", "freshet_az=b"),
                         new StringSerializer(),

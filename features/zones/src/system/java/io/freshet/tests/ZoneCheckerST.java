@@ -22,7 +22,7 @@ class ZoneCheckerST {
     private static final String SOURCES = "features/zones/src/main/java/io/freshet/zones/";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void clientsOfReadersAndRelaysSeeNoAnomaly() throws Exception {
@@ -30,7 +30,9 @@ class ZoneCheckerST {
                 "kill,controller,pause,restart,move,store,zone,routing",
                 Integer.getInteger("freshet.check.seconds", 120));
 
-        assertThat(run.code()).as("see the output, and the logs in " + folder).isZero();
+        assertThat(run.code())
+                .as("see the output, and the logs in " + directory)
+                .isZero();
         assertThat(run.output()).contains("loss of zone", "all clients are served in their zones within");
     }
 
@@ -41,7 +43,7 @@ class ZoneCheckerST {
                         SOURCES + "read/OwnedPartition.java",
                         "return partition.abortedTransactions(fromOffset, toOffset);",
                         "return CompletableFuture.completedFuture(List.of());")
-                .compileInto(folder.resolve("planted"));
+                .compileInto(directory.resolve("planted"));
 
         Command run = check("move", 10);
 
@@ -53,7 +55,7 @@ class ZoneCheckerST {
     @LongRun
     void findsARelayThatAcknowledgesWhatTheOwnerNeverGot() throws Exception {
         new PlantedBug(SOURCES + "relay/RelayedResponses.java", "? Errors.NOT_LEADER_OR_FOLLOWER", "? Errors.NONE")
-                .compileInto(folder.resolve("planted"));
+                .compileInto(directory.resolve("planted"));
 
         Command run = check("zone", 1);
 
@@ -76,7 +78,7 @@ class ZoneCheckerST {
                         "--distribution",
                         FreshetProcess.distribution(),
                         "--work",
-                        folder.resolve("work"),
+                        directory.resolve("work"),
                         "--zones",
                         "a,b,c",
                         "--nemesis",
@@ -91,7 +93,7 @@ class ZoneCheckerST {
                         "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000")
                 .forEach((option, value) -> command.addAll(List.of(option, value.toString())));
         Command run = Command.exec(
-                seconds + 900, Map.of("CLASSPATH", folder.resolve("planted").toString()), command);
+                seconds + 900, Map.of("CLASSPATH", directory.resolve("planted").toString()), command);
         System.out.println(run.output());
         System.out.println(run.errors());
         return run;

@@ -43,14 +43,14 @@ class ZoneRelaysIT {
     private int count;
 
     @Test
-    void producersStayInTheirZonesAndKeepTheirOrder(@TempDir Path folder) throws Exception {
+    void producersStayInTheirZonesAndKeepTheirOrder(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of(
                 "zone.routing", "strict",
                 "zone.relay.linger.ms", "20",
                 "http.listener", "127.0.0.1:0",
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "1");
-        try (var cluster = new BrokersInOneProcess(folder, 3, settings, LocalZones.parse("a,b,c"))) {
+        try (var cluster = new BrokersInOneProcess(directory, 3, settings, LocalZones.parse("a,b,c"))) {
             var replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
             cluster.admin
                     .createTopics(List.of(new NewTopic(TOPIC, replicas)))
@@ -75,7 +75,7 @@ class ZoneRelaysIT {
                 await().atMost(TIMEOUT).until(() -> {
                     write(idempotent, "idempotent", true);
                     idempotent.flush();
-                    return !relayObjects(folder).isEmpty();
+                    return !relayObjects(directory).isEmpty();
                 });
 
                 for (int leader : List.of(1, 3)) { // to the producer's own broker, and away again
@@ -101,7 +101,7 @@ class ZoneRelaysIT {
             }
             assertAllWasAppended(cluster);
         }
-        assertThat(relayObjects(folder)).isEmpty();
+        assertThat(relayObjects(directory)).isEmpty();
     }
 
     private static KafkaProducer<String, String> producer(
@@ -176,9 +176,9 @@ class ZoneRelaysIT {
     }
 
     /** Lists names only, because objects disappear meanwhile. */
-    private static List<String> relayObjects(Path folder) {
+    private static List<String> relayObjects(Path directory) {
         return Stream.of("1", "2", "3")
-                .map(id -> folder.resolve("objects/relay/" + id).toFile().list())
+                .map(id -> directory.resolve("objects/relay/" + id).toFile().list())
                 .filter(Objects::nonNull)
                 .flatMap(Stream::of)
                 .toList();

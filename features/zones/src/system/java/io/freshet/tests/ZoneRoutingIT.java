@@ -66,7 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ZoneRoutingIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final String PAYLOAD = "x".repeat(30_000);
-    private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private static final String AUTHENTICATION = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final Map<String, Object> IN_B = Map.of("client.id", "app,freshet_az=b");
 
@@ -81,7 +81,7 @@ class ZoneRoutingIT {
         settings.put("inter.broker.listener.name", "PLAINTEXT");
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
-        String users = LOGIN + " username=admin password=pw user_admin=pw user_slow=pw user_guest=pw;";
+        String users = AUTHENTICATION + " username=admin password=pw user_admin=pw user_slow=pw user_guest=pw;";
         settings.put("listener.name.plaintext.plain.sasl.jaas.config", users);
         settings.put("listener.name.az_c.plain.sasl.jaas.config", users);
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
@@ -98,7 +98,7 @@ class ZoneRoutingIT {
                 directory,
                 3,
                 settings,
-                login("admin"),
+                authentication("admin"),
                 LocalZones.parse("a,b,c"),
                 node -> Map.of(
                         "listeners",
@@ -213,7 +213,7 @@ class ZoneRoutingIT {
                         new AccessControlEntry("User:guest", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
                 .all());
         cluster.awaitMetadata();
-        Map<String, Object> guest = new HashMap<>(login("guest"));
+        Map<String, Object> guest = new HashMap<>(authentication("guest"));
         guest.putAll(IN_B);
         guest.put("enable.idempotence", false);
         try (Admin admin = Admin.create(client(guest));
@@ -242,7 +242,7 @@ class ZoneRoutingIT {
                                 new ClientQuotaAlteration.Op("consumer_byte_rate", 2_900.0)))))
                 .all());
         cluster.awaitMetadata();
-        Map<String, Object> slow = new HashMap<>(login("slow"));
+        Map<String, Object> slow = new HashMap<>(authentication("slow"));
         slow.putAll(IN_B);
         try (var producer = producer(slow);
                 var consumer = consumer(slow)) {
@@ -395,18 +395,18 @@ class ZoneRoutingIT {
     }
 
     private Map<String, Object> client(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(login("admin"));
+        Map<String, Object> all = new HashMap<>(authentication("admin"));
         all.put("bootstrap.servers", cluster.bootstrap());
         all.put("fetch.max.wait.ms", 100);
         all.putAll(settings);
         return all;
     }
 
-    private static Map<String, Object> login(String user) {
+    private static Map<String, Object> authentication(String user) {
         return Map.of(
                 "security.protocol", "SASL_PLAINTEXT",
                 "sasl.mechanism", "PLAIN",
-                "sasl.jaas.config", LOGIN + " username=" + user + " password=pw;");
+                "sasl.jaas.config", AUTHENTICATION + " username=" + user + " password=pw;");
     }
 
     private static ConditionFactory soon() {

@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.tests.nemesis.AdminFaults;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Enclosed;
@@ -62,9 +62,9 @@ public final class ZoneTraffic {
         Enclosed.endWithParent();
         int code = 0;
         try {
-            Path folder = Path.of(arguments[1]);
+            Path directory = Path.of(arguments[1]);
             ZoneNetwork network = ZoneNetwork.create();
-            S3Server s3 = S3Server.start(folder.resolve("s3"), "zones", ZoneNetwork.STORE_HOST);
+            S3Server s3 = S3Server.start(directory.resolve("s3"), "zones", ZoneNetwork.STORE_HOST);
             Map<String, String> settings = Map.of(
                     "storage.uri", s3.uri("zones"),
                     "wal.lanes", "s3,block",
@@ -74,9 +74,9 @@ public final class ZoneTraffic {
                     "zone.listeners", "ZONE_B:b",
                     "zone.networks", ZoneNetwork.address(3) + "/32:c");
             Cluster.Plan plan = new Cluster.Plan(
-                    Path.of(arguments[0]), folder.resolve("cluster"), ZoneNetwork.ZONES, settings, s3.credentials());
+                    Path.of(arguments[0]), directory.resolve("cluster"), ZoneNetwork.ZONES, settings, s3.credentials());
             Cluster cluster = Cluster.start(plan.in(network), ZoneTraffic::settingsOf);
-            new ZoneTraffic(network, cluster, Integer.parseInt(arguments[2])).run(folder);
+            new ZoneTraffic(network, cluster, Integer.parseInt(arguments[2])).run(directory);
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
             code = 1;
@@ -85,20 +85,20 @@ public final class ZoneTraffic {
         System.exit(code);
     }
 
-    private static Map<String, String> settingsOf(FleetNode node) {
+    private static Map<String, String> settingsOf(LocalClusterNode node) {
         String listeners = "PLAINTEXT://%1$s:%2$d,ZONE_B://%1$s:%3$d,CONTROLLER://%1$s:%4$d"
                 .formatted(ZoneNetwork.address(node.id()), node.port(), ZONE_B_PORT, node.controllerPort());
         return Map.of("broker.rack", RACKS.get(node.id()), "listeners", listeners);
     }
 
-    private void run(Path folder) throws Exception {
+    private void run(Path directory) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             admin.createTopics(Stream.of("s3", "block").map(ZoneTraffic::topic).toList())
                     .all()
                     .get();
             for (int zone = 1; zone <= ZoneNetwork.ZONES; zone++) {
                 for (String group : ZoneClients.GROUPS) {
-                    clients.start(group, zone, command(group, zone), folder.resolve(group + "-" + zone + ".log"));
+                    clients.start(group, zone, command(group, zone), directory.resolve(group + "-" + zone + ".log"));
                 }
             }
         }

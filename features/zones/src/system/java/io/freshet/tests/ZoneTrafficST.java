@@ -24,15 +24,15 @@ class ZoneTrafficST {
     static final String PYTHON = "/usr/bin/python3";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void recordsStayInTheirZonesAndTheMetricAgreesWithTheKernel() throws Exception {
         ForeignClients.assumeInstalled("python3-confluent-kafka", PYTHON, "-c", "import confluent_kafka");
         ForeignClients.kafkajs("zones.js");
-        Namespaces.Permission permission = Namespaces.ask();
-        if (permission instanceof Namespaces.Permission.Refused refused) {
-            Assumptions.abort(refused.reason());
+        Namespaces.Permission permission = Namespaces.query();
+        if (permission instanceof Namespaces.Permission.Rejected rejected) {
+            Assumptions.abort(rejected.reason());
         }
         Process process = Enclosed.start(
                         ((Namespaces.Permission.Granted) permission).namespaces(),
@@ -40,14 +40,14 @@ class ZoneTrafficST {
                         ZoneTraffic.class.getName(),
                         List.of(
                                 FreshetProcess.distribution().toString(),
-                                folder.toString(),
+                                directory.toString(),
                                 System.getProperty("freshet.zones.seconds", "10")))
                 .redirectErrorStream(true)
                 .start();
         try {
             process.inputReader(UTF_8).lines().forEach(System.out::println);
             assertThat(process.waitFor())
-                    .as("see the output, and the logs in " + folder)
+                    .as("see the output, and the logs in " + directory)
                     .isZero();
         } finally {
             process.destroyForcibly();

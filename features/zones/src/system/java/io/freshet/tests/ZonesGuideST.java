@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.command.local.Fleet;
+import io.freshet.command.local.LocalCluster;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -56,10 +56,10 @@ class ZonesGuideST {
         assertThat(up(blocks.get(0).replace("9092", "0").replace("8080", "0")
                         + " --override broker.session.timeout.ms=30000"))
                 .contains("zone c", "client.id=freshet_az=c");
-        Fleet fleet = Fleet.read(directory.resolve("data"));
-        String http = "localhost:" + fleet.node(1).httpPort();
+        LocalCluster cluster = LocalCluster.read(directory.resolve("data"));
+        String http = "localhost:" + cluster.node(1).httpPort();
         String commands = blocks.get(1)
-                .replace("localhost:9092", fleet.node(1).bootstrap())
+                .replace("localhost:9092", cluster.node(1).bootstrap())
                 .replace("bin/freshet cost", "bin/freshet cost --http " + http);
         Command done = Command.exec(
                 (int) TIMEOUT.toSeconds(),

@@ -36,12 +36,12 @@ public final class Amounts {
         return mean == 0 ? "0 %" : String.format(Locale.ROOT, "%+.0f %%", 100 * (amount - mean) / mean);
     }
 
-    static String text(Resource resource, Evenness evenness, int broker) {
+    static String text(Resource resource, BalanceScore evenness, int broker) {
         double amount = evenness.sum(resource, broker);
         return text(resource, amount) + " (" + deviation(amount, evenness.mean(resource)) + ")";
     }
 
-    static String leftOver(Resource resource, Evenness evenness, int broker, int brokerId, Load heaviest) {
+    static String leftOver(Resource resource, BalanceScore evenness, int broker, int brokerId, Load heaviest) {
         String what = resource.label() + " of broker " + brokerId + " stays at " + text(resource, evenness, broker);
         double alone = resource == Resource.PARTITIONS ? 0 : heaviest.of(resource);
         return alone > evenness.mean(resource)

@@ -6,19 +6,19 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the active controller knows of loads and would do about them now.
+ * The active controller's view of the load, and the moves that it would currently plan.
  *
  * @param controllerId the node that plans
- * @param brokers all that are registered, ascending by id
- * @param mean what each broker that takes part would have if they were even
- * @param moves what should move, at most {@link #MAX_MOVES}, whether or not the settings and limits let it
- * @param isComplete whether these are all
+ * @param brokers all registered brokers, ascending by id
+ * @param mean the load of each participating broker if the load were even
+ * @param moves the proposed moves, at most {@link #MAX_MOVES}, whether or not the settings and limits allow them
+ * @param isComplete whether {@code moves} lists all proposed moves
  * @param movesAllowed how many of them may begin now
  * @param movesInLastMinute how many have begun in the last 60 s
- * @param underWay moves that were asked for and are not done, whoever asked, at most {@link #MAX_MOVES}
+ * @param inProgress pending moves from any source, at most {@link #MAX_MOVES}
  * @param excludedPartitions partitions of excluded topics
  * @param restingPartitions partitions that stay because they have moved within the last minute
- * @param notes what holds moves back or cannot be mended, a sentence each
+ * @param notes what delays moves or cannot be fixed, one sentence each
  */
 public record BalanceDescription(
         int controllerId,
@@ -30,7 +30,7 @@ public record BalanceDescription(
         boolean isComplete,
         int movesAllowed,
         int movesInLastMinute,
-        List<UnderWay> underWay,
+        List<MoveInProgress> inProgress,
         int excludedPartitions,
         int restingPartitions,
         List<String> notes) {
@@ -39,18 +39,18 @@ public record BalanceDescription(
     public BalanceDescription {
         brokers = List.copyOf(brokers);
         moves = List.copyOf(moves);
-        underWay = List.copyOf(underWay);
+        inProgress = List.copyOf(inProgress);
         notes = List.copyOf(notes);
     }
 
     /**
      * One broker.
      *
-     * @param whyNot why it takes no part; empty if it does
-     * @param partitions how many it leads, or will when the moves under way are done
+     * @param whyNot why it is excluded from balancing; empty if it participates
+     * @param partitions the number of partitions that it leads once the moves in progress have completed
      */
     public record BrokerState(int id, @Nullable String rack, String whyNot, Load load, int partitions) {}
 
     /** A move that is not done yet. */
-    public record UnderWay(Uuid topicId, String topic, int partition, int fromBrokerId, int toBrokerId) {}
+    public record MoveInProgress(Uuid topicId, String topic, int partition, int fromBrokerId, int toBrokerId) {}
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which partitions should move so that every broker is near the mean in every resource: a function of its input.
  *
  * <p>Only a broker that is off by more than the tolerance makes anything move, and then until it is off by half of it, so
- * that loads which waver do not move partitions to and fro. The move that makes the cluster more even ({@link Evenness}) than
+ * that loads which waver do not move partitions to and fro. The move that makes the cluster more even ({@link BalanceScore}) than
  * any other goes first. Partitions that alone have more than a broker's share move when no others help; where no single move
  * helps, two partitions change places. A later step may send a partition elsewhere than an earlier one; each step makes the
  * cluster more even, so there is an end. The moves of {@link ZonePlanner} come first.
@@ -27,8 +27,8 @@ public final class BalancePlanner {
     /** Below this, a gain is an error of rounding. */
     private static final double NO_GAIN = 1e-9;
 
-    /** A move must mend at least this part of what is wrong with the brokers that it is made for. */
-    private static final double LEAST_PART = 2e-4;
+    /** The minimum fraction of the affected brokers' imbalance that a move must remove. */
+    private static final double MIN_PART = 2e-4;
 
     private static final double PREFERENCE = 1e-3;
 
@@ -36,16 +36,16 @@ public final class BalancePlanner {
     private static final double CONCENTRATION_PENALTY = 0.1;
 
     private static final int MAX_TRIALS = 50_000;
-    private static final int MOST_CANDIDATES = 500;
+    private static final int MAX_CANDIDATES = 500;
     private static final int FEWEST_CANDIDATES = 20;
     private static final int SWAP_CANDIDATES = 40;
-    private static final int MOST_STEPS_PER_MOVE = 4;
+    private static final int MAX_STEPS_PER_MOVE = 4;
     private static final Resource[] RESOURCES = Resource.values();
     static final Comparator<Led> BY_ID = Comparator.comparing(Led::topicId).thenComparingInt(Led::partition);
 
     private final double tolerance;
     private final List<ClusterLoad.Broker> brokers;
-    private final Evenness evenness;
+    private final BalanceScore evenness;
     private final ZoneLayout layout;
     private final boolean areZonesComplete;
     private final List<List<Led>> movable = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class BalancePlanner {
                 .sorted(Comparator.comparingInt(ClusterLoad.Broker::id))
                 .toList();
         this.partitions = cluster.partitions();
-        this.evenness = new Evenness(brokers, tolerance);
+        this.evenness = new BalanceScore(brokers, tolerance);
         this.isTriggered = new boolean[RESOURCES.length][brokers.size()];
         this.layout = new ZoneLayout(brokers, tolerance);
         addPartitions();
@@ -104,7 +104,7 @@ public final class BalancePlanner {
             List<ClusterLoad.Broker> brokers, Map<Integer, BrokerSum> sums, ZoneLayout layout, double tolerance) {
         List<ClusterLoad.Broker> taking =
                 brokers.stream().filter(ClusterLoad.Broker::takesPart).toList();
-        Evenness evenness = new Evenness(taking, tolerance);
+        BalanceScore evenness = new BalanceScore(taking, tolerance);
         for (int i = 0; i < taking.size(); i++) {
             BrokerSum sum = sums.get(taking.get(i).id());
             if (sum != null) {
@@ -152,7 +152,7 @@ public final class BalancePlanner {
         }
     }
 
-    private static Load greatest(Load one, Load other) {
+    private static Load max(Load one, Load other) {
         return new Load(
                 Math.max(one.bytesIn(), other.bytesIn()),
                 Math.max(one.bytesOut(), other.bytesOut()),
@@ -162,7 +162,7 @@ public final class BalancePlanner {
     /** Those with most of each resource and those with least of all, in an order that is the same everywhere. */
     private List<Led> candidates(List<Led> all) {
         int perKind =
-                Math.max(FEWEST_CANDIDATES, Math.min(MOST_CANDIDATES, MAX_TRIALS / (brokers.size() * brokers.size())));
+                Math.max(FEWEST_CANDIDATES, Math.min(MAX_CANDIDATES, MAX_TRIALS / (brokers.size() * brokers.size())));
         all.sort(BY_ID);
         if (all.size() <= 4 * perKind) {
             return all;
@@ -197,7 +197,7 @@ public final class BalancePlanner {
 
     /** Whether nothing more would follow. */
     private boolean moveOn(int maxMoves) {
-        for (int steps = 0; steps < MOST_STEPS_PER_MOVE * maxMoves + 1; steps++) {
+        for (int steps = 0; steps < MAX_STEPS_PER_MOVE * maxMoves + 1; steps++) {
             Trial best = bestMove(false);
             if (best == null) {
                 best = bestMove(true);
@@ -318,7 +318,7 @@ public final class BalancePlanner {
     /** Whether it brings a broker nearer to the mean that was out of balance when the plan began, by enough. */
     private boolean isWorth(int from, int to, Load out, Load back, boolean isSwap, double gain) {
         for (Resource resource : RESOURCES) {
-            double amount = Evenness.amount(resource, out, back, isSwap);
+            double amount = BalanceScore.amount(resource, out, back, isSwap);
             if (helps(resource, from, -amount, gain) || helps(resource, to, amount, gain)) {
                 return true;
             }
@@ -329,12 +329,12 @@ public final class BalancePlanner {
     private boolean helps(Resource resource, int broker, double amount, double gain) {
         return isTriggered[resource.ordinal()][broker]
                 && evenness.gain(resource, broker, amount) > NO_GAIN
-                && gain >= LEAST_PART * evenness.uneven(resource, broker);
+                && gain >= MIN_PART * evenness.uneven(resource, broker);
     }
 
     /** Two partitions of which the heavier one goes away from the broker that has too much. */
     private @Nullable Trial bestSwap() {
-        double leastGain = tolerance * tolerance / 64;
+        double minGain = tolerance * tolerance / 64;
         Trial best = null;
         for (Resource resource : RESOURCES) {
             if (resource == Resource.PARTITIONS) {
@@ -346,7 +346,7 @@ public final class BalancePlanner {
                             && (wants(resource, from, evenness.deviation(resource, from))
                                     || wants(resource, to, -evenness.deviation(resource, to)));
                     if (isWanted) {
-                        best = bestSwap(resource, from, to, leastGain, best);
+                        best = bestSwap(resource, from, to, minGain, best);
                     }
                 }
             }
@@ -358,7 +358,7 @@ public final class BalancePlanner {
         return isTriggered[resource.ordinal()][broker] && surplus > 0 && evenness.uneven(resource, broker) > 0;
     }
 
-    private @Nullable Trial bestSwap(Resource resource, int from, int to, double leastGain, @Nullable Trial known) {
+    private @Nullable Trial bestSwap(Resource resource, int from, int to, double minGain, @Nullable Trial known) {
         Trial best = known;
         List<Led> there = sample(movable.get(to), resource);
         for (Led out : sample(movable.get(from), resource)) {
@@ -372,7 +372,7 @@ public final class BalancePlanner {
                 double score = out.topicId().equals(back.topicId())
                         ? gain
                         : gain * penalty(out, from, to) * penalty(back, to, from);
-                if (gain > leastGain
+                if (gain > minGain
                         && (best == null || score > best.score * (1 + NO_GAIN))
                         && isWorth(from, to, out.load(), back.load(), true, gain)) {
                     best = new Trial(from, to, out, back, score);
@@ -401,13 +401,13 @@ public final class BalancePlanner {
     private Resource mostHelped(Trial trial) {
         Led back = trial.back;
         Resource most = Resource.PARTITIONS;
-        double mostGain = Double.NEGATIVE_INFINITY;
+        double maxGain = Double.NEGATIVE_INFINITY;
         for (Resource resource : RESOURCES) {
-            double amount =
-                    Evenness.amount(resource, trial.out.load(), back == null ? Load.NONE : back.load(), back != null);
+            double amount = BalanceScore.amount(
+                    resource, trial.out.load(), back == null ? Load.NONE : back.load(), back != null);
             double gain = evenness.gain(resource, trial.from, -amount) + evenness.gain(resource, trial.to, amount);
-            if (gain > mostGain) {
-                mostGain = gain;
+            if (gain > maxGain) {
+                maxGain = gain;
                 most = resource;
             }
         }
@@ -426,7 +426,7 @@ public final class BalancePlanner {
         for (Led partition : partitions) {
             PlannedMove move = moves.get(partition);
             heaviest.merge(
-                    move == null ? partition.leader() : move.toBrokerId(), partition.load(), BalancePlanner::greatest);
+                    move == null ? partition.leader() : move.toBrokerId(), partition.load(), BalancePlanner::max);
         }
         List<String> left = new ArrayList<>();
         for (Resource resource : RESOURCES) {

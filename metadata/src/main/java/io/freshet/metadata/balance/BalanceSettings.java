@@ -100,7 +100,7 @@ public record BalanceSettings(
                     continue;
                 }
             } catch (NumberFormatException e) {
-                // refused below
+                // rejected below
             }
             throw new ConfigException(name, value, "must be a comma-separated list of non-negative broker IDs");
         }
@@ -112,10 +112,10 @@ public record BalanceSettings(
     }
 
     /**
-     * The settings in force. Values that cannot be understood, which nothing should have let through, count as not given.
+     * The effective settings. Unparsable values, which validation should have rejected, are treated as unset.
      *
      * @param dynamic the cluster's dynamic broker configuration
-     * @param fixed what this node's file says, parsed
+     * @param fixed this node's parsed static configuration
      */
     public static BalanceSettings of(Map<String, String> dynamic, Map<String, ?> fixed) {
         Map<String, Object> given = new HashMap<>(only(fixed));

@@ -25,7 +25,7 @@ public record ClusterLoad(List<Broker> brokers, List<Led> partitions) {
     public record Broker(int id, @Nullable String rack, boolean takesPart) {}
 
     /**
-     * One partition and who leads it, or will once a move that is under way is done.
+     * A partition and its leader, or its future leader if a move is in progress.
      *
      * @param isMovable whether it may move now
      */

@@ -25,7 +25,7 @@ final class ZonePlanner {
     private static final double ROUNDING = 1e-9;
 
     private final List<ClusterLoad.Broker> brokers;
-    private final Evenness evenness;
+    private final BalanceScore evenness;
     private final ZoneLayout layout;
     private final int maxMoves;
     private final Map<Integer, Integer> indexes = new HashMap<>();
@@ -40,7 +40,7 @@ final class ZonePlanner {
     /** Adds its moves to {@code moves}, and applies them to {@code evenness} and {@code layout}. */
     ZonePlanner(
             List<ClusterLoad.Broker> brokers,
-            Evenness evenness,
+            BalanceScore evenness,
             ZoneLayout layout,
             Map<Led, PlannedMove> moves,
             int maxMoves) {

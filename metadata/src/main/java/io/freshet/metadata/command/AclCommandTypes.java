@@ -20,7 +20,7 @@ public final class AclCommandTypes {
                             (out, request) -> out.writeMessage(request, VERSION),
                             in -> in.readMessage(new CreateAclsRequestData(), VERSION)),
                     Codec.of(
-                            (out, answer) -> out.writeMessage(answer, VERSION),
+                            (out, response) -> out.writeMessage(response, VERSION),
                             in -> in.readMessage(new CreateAclsResponseData(), VERSION)))
             .repeatable();
 
@@ -32,7 +32,7 @@ public final class AclCommandTypes {
                     (out, request) -> out.writeMessage(request, VERSION),
                     in -> in.readMessage(new DeleteAclsRequestData(), VERSION)),
             Codec.of(
-                    (out, answer) -> out.writeMessage(answer, VERSION),
+                    (out, response) -> out.writeMessage(response, VERSION),
                     in -> in.readMessage(new DeleteAclsResponseData(), VERSION)));
 
     public static final List<CommandType<?, ?>> ALL = List.of(CREATE_ACLS, DELETE_ACLS);

@@ -3,7 +3,7 @@ package io.freshet.metadata.command;
 
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
-import io.freshet.metadata.balance.BalanceDescription.UnderWay;
+import io.freshet.metadata.balance.BalanceDescription.MoveInProgress;
 import io.freshet.metadata.balance.BalanceSettings;
 import io.freshet.metadata.balance.HomeZone;
 import io.freshet.metadata.balance.Load;
@@ -106,7 +106,7 @@ public final class BalanceCommandTypes {
         out.writeBoolean(balance.isComplete());
         out.writeInt(balance.movesAllowed());
         out.writeInt(balance.movesInLastMinute());
-        out.writeList(balance.underWay(), BalanceCommandTypes::writeUnderWay);
+        out.writeList(balance.inProgress(), BalanceCommandTypes::writeInProgress);
         out.writeInt(balance.excludedPartitions());
         out.writeInt(balance.restingPartitions());
         out.writeList(balance.notes(), WireWriter::writeString);
@@ -123,7 +123,7 @@ public final class BalanceCommandTypes {
                 in.readBoolean(),
                 in.readInt(),
                 in.readInt(),
-                in.readList(BalanceCommandTypes::readUnderWay),
+                in.readList(BalanceCommandTypes::readInProgress),
                 in.readInt(),
                 in.readInt(),
                 in.readList(WireReader::readString));
@@ -179,7 +179,7 @@ public final class BalanceCommandTypes {
                 in.readString());
     }
 
-    private static void writeUnderWay(WireWriter out, UnderWay move) {
+    private static void writeInProgress(WireWriter out, MoveInProgress move) {
         out.writeUuid(move.topicId());
         out.writeString(move.topic());
         out.writeInt(move.partition());
@@ -187,7 +187,7 @@ public final class BalanceCommandTypes {
         out.writeInt(move.toBrokerId());
     }
 
-    private static UnderWay readUnderWay(WireReader in) {
-        return new UnderWay(in.readUuid(), in.readString(), in.readInt(), in.readInt(), in.readInt());
+    private static MoveInProgress readInProgress(WireReader in) {
+        return new MoveInProgress(in.readUuid(), in.readString(), in.readInt(), in.readInt(), in.readInt());
     }
 }

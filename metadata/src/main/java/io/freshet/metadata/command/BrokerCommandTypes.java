@@ -26,9 +26,9 @@ public final class BrokerCommandTypes {
                     MirrorWait.REQUIRED,
                     Codec.of(BrokerCommandTypes::writeSpec, BrokerCommandTypes::readSpec),
                     Codec.of(
-                            (out, made) -> {
-                                out.writeLong(made.brokerEpoch());
-                                out.writeLong(made.offset());
+                            (out, created) -> {
+                                out.writeLong(created.brokerEpoch());
+                                out.writeLong(created.offset());
                             },
                             in -> new RegisteredBroker(in.readLong(), in.readLong())))
             .repeatable();

@@ -27,7 +27,7 @@ public interface Codec<T> {
         };
     }
 
-    /** A value that says nothing. */
+    /** A codec for a constant, which is encoded as zero bytes. */
     static <T> Codec<T> nothing(T value) {
         return of((out, ignored) -> {}, in -> value);
     }

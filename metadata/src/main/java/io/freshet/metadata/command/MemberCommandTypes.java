@@ -2,7 +2,7 @@
 package io.freshet.metadata.command;
 
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.freshet.metadata.ClusterController.PartitionHandOver;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.command.BrokerCommandTypes.Process;
@@ -16,20 +16,20 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 
 /**
- * Commands on members of the cluster and on who leads what: their numbers and how they are encoded. A heartbeat that is late says
- * nothing; a hand-over is not repeated, since its repeat would find partitions led by their targets and deny that they moved.
+ * The ids and encodings of the membership and leadership commands. A late heartbeat is useless. A hand-over is not retried, because the
+ * retry would find the partitions led by their targets and report that they did not move.
  */
 public final class MemberCommandTypes {
     private static final long HEARTBEAT_WITHIN_MS = 1_500;
     private static final int REASSIGN_VERSION = 1;
     private static final int ELECT_VERSION = 2;
 
-    public static final CommandType<BrokerHeartbeat, HeartbeatAnswer> HEARTBEAT = CommandType.of(
+    public static final CommandType<BrokerHeartbeat, HeartbeatResponse> HEARTBEAT = CommandType.of(
                     22,
                     "heartbeat",
                     MirrorWait.NONE,
                     Codec.of(MemberCommandTypes::writeHeartbeat, MemberCommandTypes::readHeartbeat),
-                    Codec.of(MemberCommandTypes::writeAnswer, MemberCommandTypes::readAnswer))
+                    Codec.of(MemberCommandTypes::writeResponse, MemberCommandTypes::readResponse))
             .repeatable()
             .notLogged()
             .within(HEARTBEAT_WITHIN_MS)
@@ -44,7 +44,7 @@ public final class MemberCommandTypes {
                             (out, request) -> out.writeMessage(request, REASSIGN_VERSION),
                             in -> in.readMessage(new AlterPartitionReassignmentsRequestData(), REASSIGN_VERSION)),
                     Codec.of(
-                            (out, answer) -> out.writeMessage(answer, REASSIGN_VERSION),
+                            (out, response) -> out.writeMessage(response, REASSIGN_VERSION),
                             in -> in.readMessage(new AlterPartitionReassignmentsResponseData(), REASSIGN_VERSION)));
 
     public static final CommandType<ElectLeadersRequestData, ElectLeadersResponseData> ELECT_LEADERS = CommandType.of(
@@ -55,7 +55,7 @@ public final class MemberCommandTypes {
                     (out, request) -> out.writeMessage(request, ELECT_VERSION),
                     in -> in.readMessage(new ElectLeadersRequestData(), ELECT_VERSION)),
             Codec.of(
-                    (out, answer) -> out.writeMessage(answer, ELECT_VERSION),
+                    (out, response) -> out.writeMessage(response, ELECT_VERSION),
                     in -> in.readMessage(new ElectLeadersResponseData(), ELECT_VERSION)));
 
     public static final CommandType<HandOver, List<Boolean>> HAND_OVER = CommandType.of(
@@ -111,14 +111,14 @@ public final class MemberCommandTypes {
     /** What {@code drainBroker} asks. */
     public record Drain(int brokerId, boolean isDrained) {}
 
-    /** What {@code noteLanes} tells. */
+    /** The request of {@code noteLanes}. */
     public record Lanes(Process source, WalLanes lanes) {}
 
     /** What {@code handOver} asks. */
     public record HandOver(Process source, List<PartitionHandOver> partitions) {
-        static void write(WireWriter out, HandOver asked) {
-            Process.write(out, asked.source);
-            out.writeList(asked.partitions, (to, partition) -> {
+        static void write(WireWriter out, HandOver requested) {
+            Process.write(out, requested.source);
+            out.writeList(requested.partitions, (to, partition) -> {
                 to.writeUuid(partition.topicId());
                 to.writeInt(partition.partition());
                 to.writeInt(partition.leaderEpoch());
@@ -146,14 +146,14 @@ public final class MemberCommandTypes {
         return new BrokerHeartbeat(in.readInt(), in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
     }
 
-    private static void writeAnswer(WireWriter out, HeartbeatAnswer answer) {
-        out.writeBoolean(answer.isFenced());
-        out.writeBoolean(answer.mayShutDown());
-        out.writeBoolean(answer.isOver());
-        out.writeLong(answer.sessionTimeoutMs());
+    private static void writeResponse(WireWriter out, HeartbeatResponse response) {
+        out.writeBoolean(response.isFenced());
+        out.writeBoolean(response.mayShutDown());
+        out.writeBoolean(response.isOver());
+        out.writeLong(response.sessionTimeoutMs());
     }
 
-    private static HeartbeatAnswer readAnswer(WireReader in) {
-        return new HeartbeatAnswer(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readLong());
+    private static HeartbeatResponse readResponse(WireReader in) {
+        return new HeartbeatResponse(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readLong());
     }
 }

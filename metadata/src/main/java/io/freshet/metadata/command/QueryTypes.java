@@ -12,7 +12,7 @@ import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
 import java.util.List;
 
-/** Questions about manifests and objects: their numbers and how they are encoded. */
+/** The ids and encodings of the manifest and object queries. */
 public final class QueryTypes {
     public static final CommandType<ManifestQuery, ManifestPages> READ_MANIFESTS = CommandType.of(
                     46,
@@ -27,9 +27,9 @@ public final class QueryTypes {
                     "readObjects",
                     MirrorWait.NONE,
                     Codec.of(
-                            (out, asked) -> {
-                                out.writeLong(asked.objectId);
-                                out.writeInt(asked.limit);
+                            (out, requested) -> {
+                                out.writeLong(requested.objectId);
+                                out.writeInt(requested.limit);
                             },
                             in -> new ObjectsAfter(in.readLong(), in.readInt())),
                     Codec.<List<LiveObject>>of(

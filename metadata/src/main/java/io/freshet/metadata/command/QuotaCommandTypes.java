@@ -19,7 +19,7 @@ public final class QuotaCommandTypes {
                                     (out, request) -> out.writeMessage(request, VERSION),
                                     in -> in.readMessage(new AlterClientQuotasRequestData(), VERSION)),
                             Codec.of(
-                                    (out, answer) -> out.writeMessage(answer, VERSION),
+                                    (out, response) -> out.writeMessage(response, VERSION),
                                     in -> in.readMessage(new AlterClientQuotasResponseData(), VERSION)))
                     .repeatable();
 

@@ -17,30 +17,30 @@ public final class TokenCommandTypes {
     private static final int CREATE_VERSION = 3;
     private static final int VERSION = 2;
 
-    public static final CommandType<Asked<CreateDelegationTokenRequestData>, CreateDelegationTokenResponseData>
+    public static final CommandType<TokenRequest<CreateDelegationTokenRequestData>, CreateDelegationTokenResponseData>
             CREATE_TOKEN = CommandType.of(
                     95,
                     "createDelegationToken",
                     MirrorWait.BEST_EFFORT,
-                    asked(CreateDelegationTokenRequestData::new, CREATE_VERSION),
+                    tokenRequest(CreateDelegationTokenRequestData::new, CREATE_VERSION),
                     message(CreateDelegationTokenResponseData::new, CREATE_VERSION));
 
-    public static final CommandType<Asked<RenewDelegationTokenRequestData>, RenewDelegationTokenResponseData>
+    public static final CommandType<TokenRequest<RenewDelegationTokenRequestData>, RenewDelegationTokenResponseData>
             RENEW_TOKEN = CommandType.of(
                             96,
                             "renewDelegationToken",
                             MirrorWait.BEST_EFFORT,
-                            asked(RenewDelegationTokenRequestData::new, VERSION),
+                            tokenRequest(RenewDelegationTokenRequestData::new, VERSION),
                             message(RenewDelegationTokenResponseData::new, VERSION))
                     .repeatable();
 
-    /** A repeat might find the token gone, and say so. */
-    public static final CommandType<Asked<ExpireDelegationTokenRequestData>, ExpireDelegationTokenResponseData>
+    /** A retry might report that the token does not exist. */
+    public static final CommandType<TokenRequest<ExpireDelegationTokenRequestData>, ExpireDelegationTokenResponseData>
             EXPIRE_TOKEN = CommandType.of(
                     97,
                     "expireDelegationToken",
                     MirrorWait.BEST_EFFORT,
-                    asked(ExpireDelegationTokenRequestData::new, VERSION),
+                    tokenRequest(ExpireDelegationTokenRequestData::new, VERSION),
                     message(ExpireDelegationTokenResponseData::new, VERSION));
 
     public static final List<CommandType<?, ?>> ALL = List.of(CREATE_TOKEN, RENEW_TOKEN, EXPIRE_TOKEN);
@@ -52,17 +52,17 @@ public final class TokenCommandTypes {
      *
      * @param tokenId the token that the request is about, as the caller's node found it; empty if there is none
      */
-    public record Asked<M extends ApiMessage>(KafkaPrincipal requester, String tokenId, M request) {}
+    public record TokenRequest<M extends ApiMessage>(KafkaPrincipal requester, String tokenId, M request) {}
 
-    private static <M extends ApiMessage> Codec<Asked<M>> asked(Supplier<M> empty, int version) {
+    private static <M extends ApiMessage> Codec<TokenRequest<M>> tokenRequest(Supplier<M> empty, int version) {
         return Codec.of(
-                (out, asked) -> {
-                    out.writeString(asked.requester().getPrincipalType());
-                    out.writeString(asked.requester().getName());
-                    out.writeString(asked.tokenId());
-                    out.writeMessage(asked.request(), version);
+                (out, requested) -> {
+                    out.writeString(requested.requester().getPrincipalType());
+                    out.writeString(requested.requester().getName());
+                    out.writeString(requested.tokenId());
+                    out.writeMessage(requested.request(), version);
                 },
-                in -> new Asked<>(
+                in -> new TokenRequest<>(
                         new KafkaPrincipal(in.readString(), in.readString()),
                         in.readString(),
                         in.readMessage(empty.get(), version)));

@@ -34,17 +34,17 @@ public final class TopicCommandTypes {
                     "createTopics",
                     MirrorWait.BEST_EFFORT,
                     Codec.of(
-                            (WireWriter out, CreateTopics asked) -> {
-                                out.writeMessage(asked.request, CREATE_TOPICS_VERSION);
-                                out.writeList(asked.describable, WireWriter::writeString);
+                            (WireWriter out, CreateTopics requested) -> {
+                                out.writeMessage(requested.request, CREATE_TOPICS_VERSION);
+                                out.writeList(requested.describable, WireWriter::writeString);
                             },
                             in -> new CreateTopics(
                                     in.readMessage(new CreateTopicsRequestData(), CREATE_TOPICS_VERSION),
                                     in.readSet(WireReader::readString))),
                     Codec.of(
-                            (out, answer) -> out.writeMessage(answer, CREATE_TOPICS_VERSION),
+                            (out, response) -> out.writeMessage(response, CREATE_TOPICS_VERSION),
                             in -> in.readMessage(new CreateTopicsResponseData(), CREATE_TOPICS_VERSION)))
-            .repeatableIf(asked -> asked.request.validateOnly());
+            .repeatableIf(requested -> requested.request.validateOnly());
 
     public static final CommandType<List<Uuid>, Map<Uuid, ApiError>> DELETE_TOPICS = CommandType.of(
             2,
@@ -62,11 +62,11 @@ public final class TopicCommandTypes {
                             "createPartitions",
                             MirrorWait.BEST_EFFORT,
                             Codec.of(
-                                    (WireWriter out, CreatePartitions asked) -> {
+                                    (WireWriter out, CreatePartitions requested) -> {
                                         out.writeList(
-                                                asked.topics,
+                                                requested.topics,
                                                 (to, topic) -> to.writeMessage(topic, CREATE_PARTITIONS_VERSION));
-                                        out.writeBoolean(asked.validateOnly);
+                                        out.writeBoolean(requested.validateOnly);
                                     },
                                     in -> new CreatePartitions(
                                             in.readList(from -> from.readMessage(
@@ -78,7 +78,7 @@ public final class TopicCommandTypes {
                                             (to, result) -> to.writeMessage(result, CREATE_PARTITIONS_VERSION)),
                                     in -> in.readList(from -> from.readMessage(
                                             new CreatePartitionsTopicResult(), CREATE_PARTITIONS_VERSION))))
-                    .repeatableIf(asked -> asked.validateOnly);
+                    .repeatableIf(requested -> requested.validateOnly);
 
     public static final CommandType<ConfigChanges, Map<ConfigResource, ApiError>> INCREMENTAL_ALTER_CONFIGS =
             CommandType.of(
@@ -87,7 +87,7 @@ public final class TopicCommandTypes {
                             MirrorWait.BEST_EFFORT,
                             Codec.of(TopicCommandTypes::writeChanges, TopicCommandTypes::readChanges),
                             CONFIG_ERRORS)
-                    .repeatableIf(asked -> asked.validateOnly);
+                    .repeatableIf(requested -> requested.validateOnly);
 
     public static final CommandType<ConfigValues, Map<ConfigResource, ApiError>> LEGACY_ALTER_CONFIGS = CommandType.of(
                     5,
@@ -95,7 +95,7 @@ public final class TopicCommandTypes {
                     MirrorWait.BEST_EFFORT,
                     Codec.of(TopicCommandTypes::writeValues, TopicCommandTypes::readValues),
                     CONFIG_ERRORS)
-            .repeatableIf(asked -> asked.validateOnly);
+            .repeatableIf(requested -> requested.validateOnly);
 
     public static final List<CommandType<?, ?>> ALL =
             List.of(CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, INCREMENTAL_ALTER_CONFIGS, LEGACY_ALTER_CONFIGS);
@@ -110,15 +110,15 @@ public final class TopicCommandTypes {
 
     public record ConfigValues(Map<ConfigResource, Map<String, String>> values, boolean validateOnly) {}
 
-    private static void writeChanges(WireWriter out, ConfigChanges asked) {
+    private static void writeChanges(WireWriter out, ConfigChanges requested) {
         out.writeMap(
-                asked.changes,
+                requested.changes,
                 TopicCommandTypes::writeResource,
                 (to, changes) -> to.writeMap(changes, WireWriter::writeString, (each, change) -> {
                     each.writeByte(change.operation().id());
                     each.writeString(change.value());
                 }));
-        out.writeBoolean(asked.validateOnly);
+        out.writeBoolean(requested.validateOnly);
     }
 
     private static ConfigChanges readChanges(WireReader in) {
@@ -139,12 +139,12 @@ public final class TopicCommandTypes {
         throw in.damaged("has an unknown configuration operation " + operation);
     }
 
-    private static void writeValues(WireWriter out, ConfigValues asked) {
+    private static void writeValues(WireWriter out, ConfigValues requested) {
         out.writeMap(
-                asked.values,
+                requested.values,
                 TopicCommandTypes::writeResource,
                 (to, values) -> to.writeMap(values, WireWriter::writeString, WireWriter::writeString));
-        out.writeBoolean(asked.validateOnly);
+        out.writeBoolean(requested.validateOnly);
     }
 
     private static ConfigValues readValues(WireReader in) {

@@ -12,7 +12,7 @@ import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 public final class UserCommandTypes {
     private static final int VERSION = 0;
 
-    /** A repeat would find deleted credentials gone, and say so. */
+    /** A retry would report that the deleted credentials do not exist. */
     public static final CommandType<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData>
             ALTER_SCRAM_CREDENTIALS = CommandType.of(
                     94,
@@ -22,7 +22,7 @@ public final class UserCommandTypes {
                             (out, request) -> out.writeMessage(request, VERSION),
                             in -> in.readMessage(new AlterUserScramCredentialsRequestData(), VERSION)),
                     Codec.of(
-                            (out, answer) -> out.writeMessage(answer, VERSION),
+                            (out, response) -> out.writeMessage(response, VERSION),
                             in -> in.readMessage(new AlterUserScramCredentialsResponseData(), VERSION)));
 
     /** A repeat would report the imported users as existing. */

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands that a node may send to the quorum's leader: their numbers and how they are encoded. What each does is decided in
- * {@code control}, how it travels in {@code remote}.
+ * The ids and encodings of the commands that a node may send to the quorum leader. The {@code control} package implements them, and
+ * {@code remote} transports them.
  *
- * <p>A new command takes a {@code CommandType} constant here, with a number that was never used, in one of the {@code
- * …CommandTypes} files and its list {@code ALL} (say there whether it is repeatable, not logged, or worth nothing when late);
- * a rule in {@code ActiveController}; and a sample in {@code CommandSamples} of the tests, which then check its encoding.
- * Callers use {@code ClusterController.submit}, or a method of that interface where it helps them. Numbers stand in
- * docs/reference/formats.md. A changed body is a new version of the type ({@code atVersion}): the codec asks writer or reader for {@code
- * version()} and must still write and read the older ones, as a sender falls back to what the receiver knows.
+ * <p>A new command needs a {@code CommandType} constant with a previously unused id in one of the {@code …CommandTypes} files and in its
+ * {@code ALL} list (declare there whether it is safe to retry, not logged, or useless when late); a rule in {@code ActiveController}; and a
+ * sample in {@code CommandSamples}, which the tests use to check its encoding. Callers use {@code ClusterController.submit} or a
+ * convenience method of that interface. The ids are listed in docs/reference/formats.md. A changed body requires a new version of the type
+ * ({@code atVersion}). The codec gets {@code version()} from the writer or reader and must still support older versions, because a sender
+ * falls back to the receiver's version.
  */
 @NullMarked
 package io.freshet.metadata.command;

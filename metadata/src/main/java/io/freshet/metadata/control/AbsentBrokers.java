@@ -38,7 +38,7 @@ final class AbsentBrokers {
 
     private record Absence(long brokerEpoch, long sinceNs, long waitNs) {}
 
-    AbsentBrokers(CommandQueue queue, Inputs inputs) {
+    AbsentBrokers(CommandQueue queue, CommandInputs inputs) {
         this.queue = queue;
         this.clock = inputs.clock();
         this.afterMs = inputs.staticConfig().get(MemberState.FORGET_AFTER_MS_CONFIG) instanceof Number ms
@@ -91,9 +91,9 @@ final class AbsentBrokers {
         if (known == null || known.epoch() != brokerEpoch || isNeeded(state, brokerId)) {
             return Decision.of(List.of(), false);
         }
-        List<Integer> substitutes = Standing.of(state).values().stream()
-                .filter(Standing::isWelcome)
-                .map(Standing::brokerId)
+        List<Integer> substitutes = BrokerEligibility.of(state).values().stream()
+                .filter(BrokerEligibility::isWelcome)
+                .map(BrokerEligibility::brokerId)
                 .toList();
         List<ApiMessageAndVersion> records = new ArrayList<>();
         for (TopicImage topic : LeaderMoves.inOrder(image)) {
@@ -121,7 +121,8 @@ final class AbsentBrokers {
                 || !member.isLapsed()
                 || member.lanes().mayHoldBlock()
                 || FailedStarts.leadsAnything(state.image(), brokerId)
-                || members.wishes().stream().anyMatch(wish -> wish.targetBrokerId() == brokerId)
+                || members.pendingReassignments().stream()
+                        .anyMatch(reassignment -> reassignment.targetBrokerId() == brokerId)
                 || state.manifests().wals().wals().stream()
                         .anyMatch(wal -> wal.brokerId() == brokerId && !(wal.isSealed() && wal.isFreed()));
     }

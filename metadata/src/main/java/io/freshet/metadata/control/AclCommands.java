@@ -41,18 +41,18 @@ final class AclCommands {
     /** The response to a deletion lists an ACL once for each filter that matches it. */
     private static final int MAX_MATCHES = 100_000;
 
-    private final Inputs inputs;
+    private final CommandInputs inputs;
 
-    AclCommands(Inputs inputs) {
+    AclCommands(CommandInputs inputs) {
         this.inputs = inputs;
     }
 
-    /** Each ACL is made or refused by itself; one that is there already counts as made. */
+    /** Each ACL is created or rejected independently. Creating an existing ACL succeeds. */
     Decision<CreateAclsResponseData> create(Speculation state, CreateAclsRequestData request) {
         MetadataVersion version = state.image().features().metadataVersionOrThrow();
         Set<StandardAcl> present = new HashSet<>(state.image().acls().acls().values());
         List<ApiMessageAndVersion> records = new ArrayList<>();
-        CreateAclsResponseData answer = new CreateAclsResponseData();
+        CreateAclsResponseData response = new CreateAclsResponseData();
         for (AclCreation creation : request.creations()) {
             AclCreationResult result = new AclCreationResult();
             try {
@@ -67,10 +67,10 @@ final class AclCommands {
                 ApiError error = ApiError.fromThrowable(e);
                 result.setErrorCode(error.error().code()).setErrorMessage(error.message());
             }
-            answer.results().add(result);
+            response.results().add(result);
         }
         requireFew(records.size());
-        return Decision.of(records, answer);
+        return Decision.of(records, response);
     }
 
     private static void requireKnownCluster(ResourcePattern resource) {
@@ -85,14 +85,14 @@ final class AclCommands {
         return new Uuid(random.getMostSignificantBits(), random.getLeastSignificantBits());
     }
 
-    /** Deletes what any of the filters matches; each filter is told what it matched. */
+    /** Deletes the ACLs that match any filter. The response lists the matches of each filter. */
     static Decision<DeleteAclsResponseData> delete(Speculation state, DeleteAclsRequestData request) {
         Map<Uuid, AclBinding> present = new LinkedHashMap<>();
         state.image().acls().acls().forEach((id, acl) -> present.put(id, acl.toBinding()));
         long matches = 0;
         Set<Uuid> deleted = new HashSet<>();
         List<ApiMessageAndVersion> records = new ArrayList<>();
-        DeleteAclsResponseData answer = new DeleteAclsResponseData();
+        DeleteAclsResponseData response = new DeleteAclsResponseData();
         for (AclBindingFilter filter : filters(request)) {
             DeleteAclsFilterResult result = new DeleteAclsFilterResult();
             try {
@@ -110,7 +110,7 @@ final class AclCommands {
                 ApiError error = ApiError.fromThrowable(e);
                 result.setErrorCode(error.error().code()).setErrorMessage(error.message());
             }
-            answer.filterResults().add(result);
+            response.filterResults().add(result);
             requireFew(records.size());
             matches += result.matchingAcls().size();
             if (matches > MAX_MATCHES) {
@@ -118,7 +118,7 @@ final class AclCommands {
                         + " ACLs in total; remove overlapping filters, or split the request");
             }
         }
-        return Decision.of(records, answer);
+        return Decision.of(records, response);
     }
 
     private static List<AclBindingFilter> filters(DeleteAclsRequestData request) {
@@ -127,9 +127,9 @@ final class AclCommands {
 
     /** They are written as one batch, whose size has a limit. */
     private static void requireFew(int count) {
-        if (count > AclRules.MOST_AT_ONCE) {
+        if (count > AclRules.MAX_AT_ONCE) {
             throw new InvalidRequestException("The request would change " + count + " ACLs, but the maximum is "
-                    + AclRules.MOST_AT_ONCE + "; split it into smaller requests");
+                    + AclRules.MAX_AT_ONCE + "; split it into smaller requests");
         }
     }
 }

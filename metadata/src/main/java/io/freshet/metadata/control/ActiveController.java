@@ -26,17 +26,17 @@ import java.util.function.LongUnaryOperator;
 /** Runs each command by its rule. A new command gets a line here. Safe for use by many threads. */
 public final class ActiveController implements ClusterController {
     private final CommandTable table;
-    private final Upkeep upkeep;
-    private final Balancing balancing;
+    private final ControllerMaintenance maintenance;
+    private final Balancer balancer;
     private final StreamRemovals removals;
 
     /**
-     * How long a broker may be silent before it is fenced, where nothing else is said: with the next tick, the commit of the fencing and what
-     * a loaded machine adds, its death is noticed within 3 s.
+     * The default time without a heartbeat after which a broker is fenced. Including the next tick, the commit of the fencing and delays on
+     * a loaded machine, a failure is detected within 3 s.
      */
     public static final long DEFAULT_SESSION_TIMEOUT_MS = 2500;
 
-    public ActiveController(CommandQueue queue, Inputs inputs) {
+    public ActiveController(CommandQueue queue, CommandInputs inputs) {
         this(queue, inputs, DEFAULT_SESSION_TIMEOUT_MS, Runnable::run, Runnable::run, id -> true, offset -> offset);
     }
 
@@ -49,25 +49,25 @@ public final class ActiveController implements ClusterController {
      */
     public ActiveController(
             CommandQueue queue,
-            Inputs inputs,
+            CommandInputs inputs,
             long sessionTimeoutMs,
             Executor planner,
             Executor reader,
             IntPredicate isVoter,
             LongUnaryOperator mirroredOffset) {
         this.table = new CommandTable(queue);
-        this.upkeep = new Upkeep(queue, inputs, sessionTimeoutMs);
-        this.balancing = new Balancing(queue.nodeId(), queue, inputs, planner);
+        this.maintenance = new ControllerMaintenance(queue, inputs, sessionTimeoutMs);
+        this.balancer = new Balancer(queue.nodeId(), queue, inputs, planner);
         this.removals = new StreamRemovals(queue, inputs);
         addTopics(inputs);
-        addRights(inputs);
+        addPermissions(inputs);
         table.decide(QuotaCommandTypes.ALTER_CLIENT_QUOTAS, QuotaCommands::alter);
         addNodes(inputs, isVoter);
-        addStreams(inputs, new StateReading(queue, reader));
+        addStreams(inputs, new StateQueryHandler(queue, reader));
         addWals();
-        table.answer(
+        table.handleAsync(
                 BrokerCommandTypes.AWAIT_MIRROR,
-                offset -> queue.ask(state -> CompletableFuture.completedFuture(mirroredOffset.applyAsLong(offset))));
+                offset -> queue.query(state -> CompletableFuture.completedFuture(mirroredOffset.applyAsLong(offset))));
         table.decide(CatalogCommandTypes.SWAP_CATALOG_ENTRIES, CatalogCommands::swap);
         table.decide(CatalogCommandTypes.SWAP_LINK_ENTRIES, CatalogCommands::swapLinks);
         table.decide(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, RegistryCommands::apply);
@@ -79,18 +79,18 @@ public final class ActiveController implements ClusterController {
     }
 
     /** What has to be called regularly, and when something has changed, for brokers' sessions to end and their partitions to move. */
-    public Upkeep upkeep() {
-        return upkeep;
+    public ControllerMaintenance maintenance() {
+        return maintenance;
     }
 
     /** What has to be called regularly for brokers' loads to become even. */
-    public Balancing balancing() {
-        return balancing;
+    public Balancer balancer() {
+        return balancer;
     }
 
     @Override
-    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
-        return table.run(type, question);
+    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
+        return table.run(type, request);
     }
 
     /** Whether there is a rule for it. */
@@ -98,25 +98,26 @@ public final class ActiveController implements ClusterController {
         return table.knows(type);
     }
 
-    private void addTopics(Inputs inputs) {
+    private void addTopics(CommandInputs inputs) {
         ConfigCommands configs = new ConfigCommands(inputs);
         TopicCommands topics = new TopicCommands(inputs, configs);
         table.decide(
                         TopicCommandTypes.CREATE_TOPICS,
-                        (state, asked) -> topics.create(state, asked.request(), asked.describable()))
+                        (state, requested) -> topics.create(state, requested.request(), requested.describable()))
                 .decide(TopicCommandTypes.DELETE_TOPICS, topics::delete)
                 .decide(
                         TopicCommandTypes.CREATE_PARTITIONS,
-                        (state, asked) -> PartitionCommands.create(state, asked.topics(), asked.validateOnly()))
+                        (state, requested) ->
+                                PartitionCommands.create(state, requested.topics(), requested.validateOnly()))
                 .decide(
                         TopicCommandTypes.INCREMENTAL_ALTER_CONFIGS,
-                        (state, asked) -> configs.incremental(state, asked.changes(), asked.validateOnly()))
+                        (state, requested) -> configs.incremental(state, requested.changes(), requested.validateOnly()))
                 .decide(
                         TopicCommandTypes.LEGACY_ALTER_CONFIGS,
-                        (state, asked) -> configs.legacy(state, asked.values(), asked.validateOnly()));
+                        (state, requested) -> configs.legacy(state, requested.values(), requested.validateOnly()));
     }
 
-    private void addRights(Inputs inputs) {
+    private void addPermissions(CommandInputs inputs) {
         table.decide(AclCommandTypes.CREATE_ACLS, new AclCommands(inputs)::create)
                 .decide(AclCommandTypes.DELETE_ACLS, AclCommands::delete)
                 .decide(UserCommandTypes.ALTER_SCRAM_CREDENTIALS, ScramCommands::alter)
@@ -127,13 +128,13 @@ public final class ActiveController implements ClusterController {
                 .decide(TokenCommandTypes.EXPIRE_TOKEN, tokens::expire);
     }
 
-    private void addNodes(Inputs inputs, IntPredicate isVoter) {
+    private void addNodes(CommandInputs inputs, IntPredicate isVoter) {
         PastIncarnations pastIncarnations = new PastIncarnations();
         FailedStarts failedStarts = new FailedStarts(inputs.clock());
         FeatureCommands features = new FeatureCommands(isVoter);
-        table.answer(
+        table.handleAsync(
                         BrokerCommandTypes.REGISTER_BROKER,
-                        spec -> upkeep.registering(
+                        spec -> maintenance.registering(
                                 spec.brokerId(),
                                 state -> BrokerCommands.register(state, spec, pastIncarnations, failedStarts)))
                 .decide(
@@ -145,13 +146,16 @@ public final class ActiveController implements ClusterController {
                 .settle(FeatureCommandTypes.REGISTER_CONTROLLER, FeatureCommands::register)
                 .settle(FeatureCommandTypes.UNREGISTER_CONTROLLER, features::unregister)
                 .decide(FeatureCommandTypes.UPDATE_FEATURES, features::update)
-                .answer(MemberCommandTypes.HEARTBEAT, upkeep::heartbeat)
+                .handleAsync(MemberCommandTypes.HEARTBEAT, maintenance::heartbeat)
                 .decide(MemberCommandTypes.ALTER_PARTITION_REASSIGNMENTS, ReassignCommands::alter)
                 .decide(MemberCommandTypes.ELECT_LEADERS, ElectionCommands::elect)
                 .decide(
                         MemberCommandTypes.HAND_OVER,
-                        (state, asked) -> HandOverCommands.handOver(
-                                state, asked.source().brokerId(), asked.source().brokerEpoch(), asked.partitions()))
+                        (state, requested) -> HandOverCommands.handOver(
+                                state,
+                                requested.source().brokerId(),
+                                requested.source().brokerEpoch(),
+                                requested.partitions()))
                 .settle(
                         MemberCommandTypes.DRAIN_BROKER,
                         (state, drain) -> MemberCommands.drain(state, drain.brokerId(), drain.isDrained()))
@@ -160,16 +164,16 @@ public final class ActiveController implements ClusterController {
                         (state, noted) -> MemberCommands.noteLanes(
                                 state, noted.source().brokerId(), noted.source().brokerEpoch(), noted.lanes()))
                 .settle(MemberCommandTypes.UNREGISTER_BROKER, MemberCommands::unregister)
-                .answer(
+                .handleAsync(
                         BalanceCommandTypes.REPORT_LOADS,
-                        report -> balancing.report(report).thenApply(nothing -> Done.DONE))
-                .answer(
+                        report -> balancer.report(report).thenApply(nothing -> Done.DONE))
+                .handleAsync(
                         BalanceCommandTypes.REPORT_ZONE_LOADS,
-                        report -> balancing.report(report).thenApply(nothing -> Done.DONE))
-                .answer(BalanceCommandTypes.DESCRIBE_BALANCE, nothing -> balancing.describe());
+                        report -> balancer.report(report).thenApply(nothing -> Done.DONE))
+                .handleAsync(BalanceCommandTypes.DESCRIBE_BALANCE, nothing -> balancer.describe());
     }
 
-    private void addStreams(Inputs inputs, StateReading reading) {
+    private void addStreams(CommandInputs inputs, StateQueryHandler reading) {
         StreamCommands streams = new StreamCommands(inputs);
         ReplacementCommands replacements = new ReplacementCommands(inputs);
         JobLeases leases = new JobLeases(inputs.clock());
@@ -183,12 +187,13 @@ public final class ActiveController implements ClusterController {
                 .settle(StreamCommandTypes.FORGET_OBJECTS, StreamCommands::forgetObjects)
                 .decide(
                         StreamCommandTypes.LEASE_JOB,
-                        (state, lease) -> leases.ask(
+                        (state, lease) -> leases.request(
                                 state, lease.job(), lease.brokerId(), lease.brokerEpoch(), lease.durationMs()))
-                .answer(QueryTypes.READ_MANIFESTS, reading::manifests)
-                .answer(QueryTypes.READ_OBJECTS, asked -> reading.objects(asked.objectId(), asked.limit()))
-                .answer(QueryTypes.READ_RETIRED_OBJECTS, reading::retired)
-                .answer(QueryTypes.READ_OBJECT_STATES, reading::states);
+                .handleAsync(QueryTypes.READ_MANIFESTS, reading::manifests)
+                .handleAsync(
+                        QueryTypes.READ_OBJECTS, requested -> reading.objects(requested.objectId(), requested.limit()))
+                .handleAsync(QueryTypes.READ_RETIRED_OBJECTS, reading::retired)
+                .handleAsync(QueryTypes.READ_OBJECT_STATES, reading::states);
     }
 
     private void addWals() {
@@ -198,7 +203,7 @@ public final class ActiveController implements ClusterController {
                 .settle(WalCommandTypes.SEAL_WAL, WalCommands::seal)
                 .settle(
                         WalCommandTypes.IMPORT_WAL,
-                        (state, brought) -> WalImports.bringIn(
+                        (state, brought) -> WalImports.importWal(
                                 state, brought.dead().brokerId(), brought.dead().brokerEpoch(), brought.seal()))
                 .settle(
                         WalCommandTypes.PLACE_WAL,

@@ -2,10 +2,10 @@
 package io.freshet.metadata.control;
 
 import io.freshet.common.runtime.Clock;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.balance.PlannedMove;
 import io.freshet.metadata.control.ClusterLoads.PartitionKey;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BalanceMoves {
     private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Clock clock;
     private final Map<PartitionKey, Begun> begun = new HashMap<>();
@@ -36,7 +36,7 @@ final class BalanceMoves {
         this.clock = clock;
     }
 
-    /** When partitions got another leader, whoever wanted it. */
+    /** When each partition last changed its leader, for any reason. */
     private final Map<PartitionKey, Long> moved = new HashMap<>();
 
     private record Begun(int target, long atNs) {}
@@ -66,20 +66,21 @@ final class BalanceMoves {
         return resting;
     }
 
-    /** The records that wish for those moves that still make sense; they begin now. */
+    /** Starts the moves that are still valid and returns their pending reassignment records. */
     List<ApiMessageAndVersion> begin(Speculation state, List<PlannedMove> moves) {
-        Map<Integer, Standing> standings = Standing.of(state);
+        Map<Integer, BrokerEligibility> standings = BrokerEligibility.of(state);
         List<ApiMessageAndVersion> records = new ArrayList<>();
         for (PlannedMove move : moves) {
             PartitionRegistration partition = partition(state, move);
-            Standing target = standings.get(move.toBrokerId());
+            BrokerEligibility target = standings.get(move.toBrokerId());
             if (partition != null
                     && partition.leader == move.fromBrokerId()
                     && !LeaderMoves.isReassigning(partition)
                     && target != null
                     && target.isWelcome()
-                    && state.manifests().members().wishedOwner(move.topicId(), move.partition()) == MoveWish.NONE) {
-                records.add(wish(move.topicId(), move.partition(), move.toBrokerId()));
+                    && state.manifests().members().pendingOwner(move.topicId(), move.partition())
+                            == PendingReassignment.NONE) {
+                records.add(reassignment(move.topicId(), move.partition(), move.toBrokerId()));
                 begun.put(
                         new PartitionKey(move.topicId(), move.partition()),
                         new Begun(move.toBrokerId(), clock.nanoTime()));
@@ -93,30 +94,30 @@ final class BalanceMoves {
         return topic == null ? null : topic.partitions().get(move.partition());
     }
 
-    /** Whether a wish of ours stands that is to be taken back. */
-    boolean isAnyStuck(List<MoveWish> wishes, boolean all) {
-        return wishes.stream().anyMatch(wish -> isStuck(wish, all));
+    /** Whether any pending reassignment created by the balancer must be canceled. */
+    boolean isAnyStuck(List<PendingReassignment> pendingReassignments, boolean all) {
+        return pendingReassignments.stream().anyMatch(reassignment -> isStuck(reassignment, all));
     }
 
-    private boolean isStuck(MoveWish wish, boolean all) {
-        Begun move = begun.get(new PartitionKey(wish.topicId(), wish.partition()));
+    private boolean isStuck(PendingReassignment reassignment, boolean all) {
+        Begun move = begun.get(new PartitionKey(reassignment.topicId(), reassignment.partition()));
         return move != null
-                && move.target == wish.targetBrokerId()
-                && (all || clock.nanoTime() - move.atNs > PATIENCE_NS);
+                && move.target == reassignment.targetBrokerId()
+                && (all || clock.nanoTime() - move.atNs > TIMEOUT_NS);
     }
 
-    /** The records that take back wishes which have waited for too long, or all of ours. */
+    /** Returns the records that cancel the balancer's pending reassignments: either all of them or those that have timed out. */
     List<ApiMessageAndVersion> takeBack(Speculation state, boolean all) {
         List<ApiMessageAndVersion> records = new ArrayList<>();
-        for (MoveWish wish : state.manifests().members().wishes()) {
-            if (isStuck(wish, all)) {
-                records.add(wish(wish.topicId(), wish.partition(), MoveWish.NONE));
+        for (PendingReassignment reassignment : state.manifests().members().pendingReassignments()) {
+            if (isStuck(reassignment, all)) {
+                records.add(reassignment(reassignment.topicId(), reassignment.partition(), PendingReassignment.NONE));
             }
         }
         return records;
     }
 
-    private static ApiMessageAndVersion wish(Uuid topicId, int partition, int target) {
-        return new MoveWishRecord(new MoveWish(topicId, partition, target)).versioned();
+    private static ApiMessageAndVersion reassignment(Uuid topicId, int partition, int target) {
+        return new PendingReassignmentRecord(new PendingReassignment(topicId, partition, target)).versioned();
     }
 }

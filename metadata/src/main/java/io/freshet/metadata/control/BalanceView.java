@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
-import io.freshet.metadata.balance.BalanceDescription.UnderWay;
+import io.freshet.metadata.balance.BalanceDescription.MoveInProgress;
 import io.freshet.metadata.balance.BalancePlanner;
 import io.freshet.metadata.balance.BalanceSettings;
 import io.freshet.metadata.balance.BrokerSum;
@@ -25,9 +25,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a plan is made from, as it was at one moment. Immutable: made on the metadata thread, used by the one that plans.
+ * A snapshot of the inputs of a plan. Immutable: created on the metadata thread and read by the planning thread.
  *
- * @param reports what each broker has said of partitions; the newest counts
+ * @param reports the partition loads reported by each broker; the latest report takes precedence
  * @param rests per broker, the sum over the partitions that are not in {@code reports}
  * @param silent serving brokers that have not reported lately
  * @param resting partitions that have moved within the last minute
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 record BalanceView(
         MetadataImage image,
         BalanceSettings settings,
-        Map<Integer, Standing> standings,
-        List<MoveWish> wishes,
+        Map<Integer, BrokerEligibility> standings,
+        List<PendingReassignment> pendingReassignments,
         List<Map<PartitionKey, Known>> reports,
         Map<Integer, Load> rests,
         Set<Integer> silent,
@@ -45,7 +45,7 @@ record BalanceView(
         int begun) {
 
     /** Why a broker takes no part; empty if it does. */
-    String whyNot(Standing broker) {
+    String whyNot(BrokerEligibility broker) {
         if (!broker.isServing()) {
             return "it is not in service";
         }
@@ -95,11 +95,12 @@ record BalanceView(
 
     private Map<PartitionKey, Integer> targets() {
         Map<PartitionKey, Integer> targets = new HashMap<>();
-        wishes.forEach(wish -> targets.put(new PartitionKey(wish.topicId(), wish.partition()), wish.targetBrokerId()));
+        pendingReassignments.forEach(reassignment -> targets.put(
+                new PartitionKey(reassignment.topicId(), reassignment.partition()), reassignment.targetBrokerId()));
         return targets;
     }
 
-    /** The load of each partition: what was said of it, or an even share of its leader's rest. */
+    /** The load of each partition: its reported load, or an equal share of its leader's remaining load. */
     private record Shares(Map<PartitionKey, Known> named, Map<Integer, Load> others) {
         Load of(PartitionKey key, int leader) {
             Known known = named.get(key);
@@ -149,7 +150,7 @@ record BalanceView(
     static final class Gathered {
         private final List<Led> partitions = new ArrayList<>();
         private final Map<Integer, BrokerSum> sums = new HashMap<>();
-        final List<UnderWay> underWay = new ArrayList<>();
+        final List<MoveInProgress> inProgress = new ArrayList<>();
         int excluded;
         int resting;
         int withHome;
@@ -170,7 +171,7 @@ record BalanceView(
             resting += isResting ? 1 : 0;
             int leader = target == null ? partition.leader : target;
             if (target != null) {
-                underWay.add(new UnderWay(topic.id(), topic.name(), key.partition(), partition.leader, leader));
+                inProgress.add(new MoveInProgress(topic.id(), topic.name(), key.partition(), partition.leader, leader));
             }
             boolean isMovable = target == null && view.mayMove(topic, key, partition);
             partitions.add(new Led(
@@ -196,7 +197,7 @@ record BalanceView(
                     .toList();
         }
 
-        private BrokerState state(BalanceView view, Standing broker) {
+        private BrokerState state(BalanceView view, BrokerEligibility broker) {
             BrokerSum sum = sums.getOrDefault(broker.brokerId(), new BrokerSum());
             return new BrokerState(broker.brokerId(), broker.rack(), view.whyNot(broker), sum.load(), sum.partitions());
         }

@@ -85,19 +85,19 @@ final class BrokerCommands {
     }
 
     /**
-     * Two copies of one block WAL cannot both go on: whoever comes second has a generation that was used. Versions that tell no mark
-     * are taken at their word.
+     * Only one of two copies of a block WAL can continue, because the second registers with a generation that was already used. Versions
+     * that report no mark are not checked.
      */
     private static void requireNotCopied(@Nullable MemberState before, BrokerSpec spec) {
         BlockWalMark known = before == null ? null : before.lanes().block();
-        BlockWalMark told = spec.lanes().block();
+        BlockWalMark reported = spec.lanes().block();
         if (known != null
-                && told != null
-                && told.walId().equals(known.walId())
-                && told.generation() <= known.generation()) {
+                && reported != null
+                && reported.walId().equals(known.walId())
+                && reported.generation() <= known.generation()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + spec.brokerId() + " is registering with block WAL " + told.word()
+                    "Broker " + spec.brokerId() + " is registering with block WAL " + reported.word()
                             + ", but another process has since used it as " + known.word()
                             + ", so this WAL is a stale copy; start the broker with the most recently used volume");
         }
@@ -105,13 +105,13 @@ final class BrokerCommands {
 
     /** Brokers that start at the same time may each have claimed another store: the first that registers decides. */
     private static void requireSameStore(Speculation state, BrokerSpec spec) {
-        StoreMark told = spec.lanes().store();
+        StoreMark reported = spec.lanes().store();
         Optional<StoreMark> known =
                 MemberState.store(state.manifests().members().members());
-        if (told != null && known.isPresent() && !told.mayFollow(known.get())) {
+        if (reported != null && known.isPresent() && !reported.mayFollow(known.get())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + spec.brokerId() + " uses object store " + told.storeId() + ", but the cluster uses "
+                    "Broker " + spec.brokerId() + " uses object store " + reported.storeId() + ", but the cluster uses "
                             + known.get().storeId()
                             + " (the second-to-last field of the object meta/owner). Either a volume is not mounted,"
                             + " or storage.uri points to a different location than on the other brokers");

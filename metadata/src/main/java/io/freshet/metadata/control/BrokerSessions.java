@@ -27,7 +27,7 @@ final class BrokerSessions {
     /** After this many sessions without a leader, all get a full session: brokers that kept serving may need a while to reconnect. */
     private static final int OUTAGE_SESSIONS = 2;
 
-    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(Upkeep.TICK_MS);
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(ControllerMaintenance.TICK_MS);
 
     /** Ticks may be late by this share of the time without being a sign of overload. */
     private static final int USUAL_DELAY_DIVISOR = 20;
@@ -60,15 +60,15 @@ final class BrokerSessions {
 
     private static final class Session {
         private final long brokerEpoch;
-        private long heardAtNs;
+        private long lastContactNs;
         private long overloadedUntilNs;
         private boolean hasHeartbeat;
         private boolean isExpired;
 
-        Session(long brokerEpoch, long heardAtNs) {
+        Session(long brokerEpoch, long lastContactNs) {
             this.brokerEpoch = brokerEpoch;
-            this.heardAtNs = heardAtNs;
-            this.overloadedUntilNs = heardAtNs;
+            this.lastContactNs = lastContactNs;
+            this.overloadedUntilNs = lastContactNs;
         }
     }
 
@@ -76,15 +76,15 @@ final class BrokerSessions {
      * This controller was elected, and starts all sessions again.
      *
      * @param present the brokers that registered with earlier controllers
-     * @param leaderHeardAtNs when this node last heard another leader; if it never did and never led, all sessions begin now
+     * @param leaderContactNs when this node last heard another leader; if it never did and never led, all sessions begin now
      */
-    synchronized void begin(Collection<BrokerRegistration> present, OptionalLong leaderHeardAtNs) {
+    synchronized void begin(Collection<BrokerRegistration> present, OptionalLong leaderContactNs) {
         end();
         tick();
         isLeading = true;
         long nowNs = clock.nanoTime();
         long turnNs = sessionNs / TURN_DIVISOR;
-        long leaderlessNs = nowNs - later(leaderHeardAtNs, ledUntilNs).orElse(nowNs);
+        long leaderlessNs = nowNs - later(leaderContactNs, ledUntilNs).orElse(nowNs);
         long silentNs = leaderlessNs > OUTAGE_SESSIONS * sessionNs ? 0 : Math.min(leaderlessNs, sessionNs - turnNs);
         present.forEach(broker -> sessions.put(broker.id(), new Session(broker.epoch(), nowNs - silentNs)));
     }
@@ -103,14 +103,14 @@ final class BrokerSessions {
         sessions.clear();
     }
 
-    /** Call this at least every {@link Upkeep#TICK_MS}, on followers too. A late call means that this process did not run. */
+    /** Call this at least every {@link ControllerMaintenance#TICK_MS}, on followers too. A late call means that this process did not run. */
     synchronized void tick() {
         long nowNs = clock.nanoTime();
         long elapsedNs = nowNs - tickedAtNs;
         long delayNs = Math.max(0, elapsedNs - TICK_NS);
         tickedAtNs = nowNs;
         for (Session session : sessions.values()) {
-            session.heardAtNs += Math.min(delayNs, nowNs - session.heardAtNs);
+            session.lastContactNs += Math.min(delayNs, nowNs - session.lastContactNs);
         }
         excessDelayNs = Math.max(0, excessDelayNs + delayNs - elapsedNs / USUAL_DELAY_DIVISOR);
         if (excessDelayNs > sessionNs / OVERLOAD_DELAY_DIVISOR) {
@@ -133,11 +133,11 @@ final class BrokerSessions {
             return false;
         }
         long nowNs = clock.nanoTime();
-        if (session.hasHeartbeat && nowNs - session.heardAtNs > sessionNs / 2) {
+        if (session.hasHeartbeat && nowNs - session.lastContactNs > sessionNs / 2) {
             session.overloadedUntilNs = nowNs + OVERLOAD_NS;
         }
         session.hasHeartbeat = true;
-        session.heardAtNs = nowNs;
+        session.lastContactNs = nowNs;
         if (suspensions.containsKey(brokerId)) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "The session of broker " + brokerId + " may have ended; retry");
@@ -160,8 +160,8 @@ final class BrokerSessions {
 
     /** The time since the last heartbeat of this registration. */
     synchronized long silentNs(int brokerId, long brokerEpoch) {
-        long heardAtNs = session(brokerId, brokerEpoch).heardAtNs;
-        return clock.nanoTime() - heardAtNs;
+        long lastContactNs = session(brokerId, brokerEpoch).lastContactNs;
+        return clock.nanoTime() - lastContactNs;
     }
 
     /** Whether this process was late recently, or a heartbeat of this registration was. */
@@ -175,7 +175,7 @@ final class BrokerSessions {
     synchronized boolean expire(int brokerId, long brokerEpoch, long limitNs) {
         Session session = session(brokerId, brokerEpoch);
         // Measured up to the last tick, because this process may not have run since then.
-        session.isExpired |= tickedAtNs - session.heardAtNs > limitNs;
+        session.isExpired |= tickedAtNs - session.lastContactNs > limitNs;
         return session.isExpired;
     }
 

@@ -37,7 +37,7 @@ final class CatalogCommands {
 
     private CatalogCommands() {}
 
-    /** Answers false, and changes nothing, if one of the entries is not as expected. */
+    /** Returns false and changes nothing if any entry differs from its expected value. */
     static Decision<Boolean> swap(Speculation state, List<EntryChange> changes) {
         FreshetVersion.require(state.image(), FreshetVersion.TABLES, "The table catalog");
         return swap(state.catalog(), changes, CATALOG);

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What brokers have said about their partitions' loads: soft state of the active controller, bounded by what reports may
- * hold. A partition that has just moved is known by what its old leader said until the new one says more. Metadata thread.
+ * The partition loads reported by brokers. This is soft state of the active controller, bounded by the size limit of reports. After a
+ * partition moves, its previous leader's report applies until the new leader's supersedes it. Confined to the metadata thread.
  */
 final class ClusterLoads {
     /** A report counts for so long; brokers report every few seconds. */
@@ -25,7 +25,7 @@ final class ClusterLoads {
     private static final long MEMORY_NS = TimeUnit.SECONDS.toNanos(45);
 
     private final Clock clock;
-    private final Map<Integer, Heard> heard = new HashMap<>();
+    private final Map<Integer, LastReport> lastReports = new HashMap<>();
     private final Map<Integer, Map<PartitionKey, Known>> known = new HashMap<>();
 
     ClusterLoads(Clock clock) {
@@ -36,29 +36,29 @@ final class ClusterLoads {
     record PartitionKey(Uuid topicId, int partition) {}
 
     /** What is known of a partition, and since when. */
-    record Known(Load load, HomeZone home, long heardAtNs) {
+    record Known(Load load, HomeZone home, long lastContactNs) {
         Known newer(Known other) {
-            return other.heardAtNs - heardAtNs > 0 ? other : this;
+            return other.lastContactNs - lastContactNs > 0 ? other : this;
         }
     }
 
-    private record Heard(long brokerEpoch, Load rest, long atNs) {}
+    private record LastReport(long brokerEpoch, Load rest, long atNs) {}
 
     void clear() {
-        heard.clear();
+        lastReports.clear();
         known.clear();
     }
 
     /** @param isLed whether the broker leads a partition now: then what it names no more is one of the rest */
     void take(LoadReport report, Predicate<PartitionKey> isLed) {
         long nowNs = clock.nanoTime();
-        heard.put(report.brokerId(), new Heard(report.brokerEpoch(), report.rest(), nowNs));
+        lastReports.put(report.brokerId(), new LastReport(report.brokerEpoch(), report.rest(), nowNs));
         Map<PartitionKey, Known> named = new HashMap<>();
         for (PartitionLoad load : report.hottest()) {
             named.put(new PartitionKey(load.topicId(), load.partition()), new Known(load.load(), load.home(), nowNs));
         }
         known.getOrDefault(report.brokerId(), Map.of()).forEach((key, of) -> {
-            if (nowNs - of.heardAtNs <= MEMORY_NS && !isLed.test(key)) {
+            if (nowNs - of.lastContactNs <= MEMORY_NS && !isLed.test(key)) {
                 named.putIfAbsent(key, of);
             }
         });
@@ -67,20 +67,22 @@ final class ClusterLoads {
 
     /** Whether the registration has reported lately. */
     boolean hasReport(int brokerId, long brokerEpoch) {
-        Heard report = heard.get(brokerId);
+        LastReport report = lastReports.get(brokerId);
         return report != null && report.brokerEpoch == brokerEpoch && clock.nanoTime() - report.atNs <= REPORT_LIFE_NS;
     }
 
     /** The sum over the partitions that the broker's newest report does not name. */
     Load rest(int brokerId) {
-        return Optional.ofNullable(heard.get(brokerId)).map(Heard::rest).orElse(Load.NONE);
+        return Optional.ofNullable(lastReports.get(brokerId))
+                .map(LastReport::rest)
+                .orElse(Load.NONE);
     }
 
-    /** What each broker has said of partitions; maps that do not change any more. */
+    /** The partition loads reported by each broker. The maps are not modified afterwards. */
     List<Map<PartitionKey, Known>> partitions() {
         long nowNs = clock.nanoTime();
         known.keySet().removeIf(id -> {
-            Heard report = heard.get(id);
+            LastReport report = lastReports.get(id);
             return report == null || nowNs - report.atNs > MEMORY_NS;
         });
         return List.copyOf(known.values());

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Decides, from the state that all earlier commands lead to, which records to append (maybe none) and what to answer. */
+/** Determines the records to append, if any, and the response, based on the state after all earlier commands. */
 @FunctionalInterface
 interface Command<T> {
     Decision<T> decide(Speculation state);
 
     /**
      * @param records appended as one batch; may be empty
-     * @param answer given the log offset of the last record once it is applied (−1 without records)
+     * @param response given the log offset of the last record once it is applied (−1 without records)
      */
-    record Decision<T>(List<ApiMessageAndVersion> records, LongFunction<T> answer) {
-        static <T> Decision<T> of(List<ApiMessageAndVersion> records, T answer) {
-            return new Decision<>(records, offset -> answer);
+    record Decision<T>(List<ApiMessageAndVersion> records, LongFunction<T> response) {
+        static <T> Decision<T> of(List<ApiMessageAndVersion> records, T response) {
+            return new Decision<>(records, offset -> response);
         }
     }
 }

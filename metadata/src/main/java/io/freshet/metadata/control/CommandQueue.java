@@ -7,8 +7,8 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.log.MetadataLog;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.MetadataLogSerde;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import io.micrometer.core.instrument.Counter;
@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs commands in rounds while this node leads: a round takes what has queued up, decides one command after the other
- * on a speculation, appends all their records as one batch (all or nothing), and answers when it is applied.
- * The next round begins after that, from the applied state; so a round costs one flush, and nothing has to be undone
- * when leadership is lost. Any thread submits; the metadata thread does the rest. A full queue refuses (THROTTLED).
+ * Runs commands in rounds while this node is the leader. A round evaluates the queued commands in order against speculative state, appends
+ * all their records as one atomic batch, and responds when the batch is applied. The next round then starts from the applied state, so a
+ * round costs one flush and nothing has to be rolled back when leadership is lost. Any thread may submit; everything else runs on the
+ * metadata thread. A full queue rejects commands with THROTTLED.
  */
 public final class CommandQueue {
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
@@ -130,32 +130,32 @@ public final class CommandQueue {
     }
 
     /**
-     * Answers from the applied state if this node leads (else UNAVAILABLE), without waiting for what is being appended or
-     * stalled.
+     * Runs a query on the applied state, without waiting for in-flight or stalled appends. Fails with UNAVAILABLE if this node is not the
+     * leader.
      */
-    <T> CompletableFuture<T> ask(Function<ClusterState, CompletableFuture<T>> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+    <T> CompletableFuture<T> query(Function<ClusterState, CompletableFuture<T>> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
         try {
             metadataThread.execute(() -> {
                 try {
                     if (leadingEpoch < 0) {
                         throw new FreshetException(ErrorKind.UNAVAILABLE, notLeading());
                     }
-                    question.apply(state).whenComplete((value, error) -> {
+                    request.apply(state).whenComplete((value, error) -> {
                         if (error == null) {
-                            answer.complete(value);
+                            response.complete(value);
                         } else {
-                            answer.completeExceptionally(FreshetException.unwrap(error));
+                            response.completeExceptionally(FreshetException.unwrap(error));
                         }
                     });
                 } catch (RuntimeException e) {
-                    answer.completeExceptionally(e);
+                    response.completeExceptionally(e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(stopping());
+            response.completeExceptionally(stopping());
         }
-        return answer;
+        return response;
     }
 
     /** The applied state, to be read on the calling thread. Throws UNAVAILABLE unless this node leads. */
@@ -170,10 +170,10 @@ public final class CommandQueue {
     }
 
     /**
-     * Completes when this node is known to have led at {@code sinceNs} (on the monotonic clock, not in the future) or later: at once if something
-     * that it appended since is committed; else when that happens, for which a record without effect is appended. Fails, UNAVAILABLE,
-     * when another node leads. The only voter commits whatever it wants: what counts is that nobody was restored in its place, as far as
-     * brokers depend on that. From any thread.
+     * Completes when this node is known to have been the leader at or after {@code sinceNs} (monotonic clock, not in the future). Completes
+     * immediately if a record that it appended since then is committed, and otherwise appends a no-op record and waits for the commit.
+     * Fails with UNAVAILABLE if another node is the leader. A single voter can always commit, so it instead verifies that no other node was
+     * restored in its place, if brokers depend on that. May be called from any thread.
      */
     CompletableFuture<Void> provenSince(long sinceNs) {
         if (!log.hasOtherVoters() || stall != null) { // only a lone voter's log stalls
@@ -187,7 +187,10 @@ public final class CommandQueue {
         proof.advance();
     }
 
-    /** Brokers whose WALs lie in the store alone are stopped by fences there. An express WAL also needs the lease, because a store can lose its fence. */
+    /**
+     * A broker whose WALs are all in the object store is stopped by fences in the store. An express WAL also needs the lease, because a
+     * store can lose its fence.
+     */
     private boolean dependOnLeases() {
         List<String> shared = List.of(WalLanes.S3);
         return !state.manifests().members().stream()
@@ -236,12 +239,15 @@ public final class CommandQueue {
         if (!round.isEmpty() && offset >= roundEndOffset) {
             List<Pending<?>> done = round;
             round = List.of();
-            done.forEach(Pending::answer);
+            done.forEach(Pending::respond);
         }
         runRounds();
     }
 
-    /** Refuses commands with {@code reason} until {@link #resume()}; on the metadata thread. Those appended wait on. */
+    /**
+     * Rejects commands with {@code reason} until {@link #resume()}. Commands that are already appended keep waiting. Called on the metadata
+     * thread.
+     */
     public void stall(FreshetException reason) {
         stall = reason;
         failQueued(reason);
@@ -252,14 +258,14 @@ public final class CommandQueue {
         stall = null;
     }
 
-    /** Refuses new commands from now on; from any thread. */
-    public void refuse() {
+    /** Rejects all further commands. May be called from any thread. */
+    public void reject() {
         isClosed = true;
     }
 
     /** Fails what is waiting; on the metadata thread, or after it has stopped. */
     public void close() {
-        refuse();
+        reject();
         failRound(new FreshetException(
                 ErrorKind.INDETERMINATE,
                 "This node stopped before the outcome was known; check whether the change was applied"));
@@ -282,7 +288,7 @@ public final class CommandQueue {
             return;
         }
         if (state.image().features().metadataVersion().isEmpty()) {
-            return; // a new cluster's first records are on their way; what is queued runs after them
+            return; // a new cluster's first records are in flight; queued commands run after them
         }
         while (round.isEmpty() && !queued.isEmpty()) {
             runRound();
@@ -339,7 +345,7 @@ public final class CommandQueue {
 
     private void write(List<Pending<?>> taken, List<ApiMessageAndVersion> records) {
         if (records.isEmpty()) {
-            taken.forEach(Pending::answer);
+            taken.forEach(Pending::respond);
             return;
         }
         rounds.increment();
@@ -370,7 +376,7 @@ public final class CommandQueue {
     private static final class Pending<T> {
         private final Command<T> command;
         private final CompletableFuture<T> future = new CompletableFuture<>();
-        private java.util.function.@Nullable LongFunction<T> answer;
+        private java.util.function.@Nullable LongFunction<T> response;
         private List<ApiMessageAndVersion> records = List.of();
         private long offset = -1;
 
@@ -378,13 +384,13 @@ public final class CommandQueue {
             this.command = command;
         }
 
-        /** False if the command failed and is answered. */
+        /** Returns false if the command failed and has already been completed. */
         private boolean decide(Speculation speculation, Recipients recipients) {
             try {
                 Command.Decision<T> decision = command.decide(speculation);
                 requireAllowed(speculation.image(), decision.records());
                 records = recipients.addTo(speculation, decision.records());
-                answer = decision.answer();
+                response = decision.response();
                 return true;
             } catch (RuntimeException e) {
                 if (!(e instanceof ApiException) && FreshetException.of(e).kind() == ErrorKind.INTERNAL) {
@@ -395,10 +401,12 @@ public final class CommandQueue {
             }
         }
 
-        /** What older nodes cannot read is not written before all are upgraded and the operator has said so. */
+        /**
+         * Records that older nodes cannot read are written only after all nodes are upgraded and the operator has raised the feature level.
+         */
         private static void requireAllowed(MetadataImage image, List<ApiMessageAndVersion> records) {
             for (ApiMessageAndVersion entry : records) {
-                if (entry.message() instanceof OwnRecord own
+                if (entry.message() instanceof FreshetRecord own
                         && own.since() > FreshetVersion.of(image)
                         && !raises(records, own.since())) {
                     FreshetVersion.require(image, own.since(), "The requested operation");
@@ -420,8 +428,8 @@ public final class CommandQueue {
                     .sum();
         }
 
-        private void answer() {
-            future.complete(java.util.Objects.requireNonNull(answer).apply(offset));
+        private void respond() {
+            future.complete(java.util.Objects.requireNonNull(response).apply(offset));
         }
 
         private void fail(FreshetException error) {

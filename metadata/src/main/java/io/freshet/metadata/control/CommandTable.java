@@ -22,18 +22,19 @@ final class CommandTable {
 
     /** A command that is decided in its turn, from the state that all earlier ones lead to. */
     <Q, A> CommandTable decide(CommandType<Q, A> type, BiFunction<Speculation, Q, Decision<A>> decision) {
-        return answer(type, asked -> queue.submit(state -> decision.apply(state, asked)));
+        return handleAsync(type, requested -> queue.submit(state -> decision.apply(state, requested)));
     }
 
-    /** The same for a command whose answer says only that it is done. */
+    /** The variant for a command whose response only indicates completion. */
     <Q, R> CommandTable settle(CommandType<Q, Done> type, BiFunction<Speculation, Q, Decision<R>> decision) {
-        return answer(
+        return handleAsync(
                 type,
-                asked -> queue.submit(state -> decision.apply(state, asked)).thenApply(done -> Done.DONE));
+                requested ->
+                        queue.submit(state -> decision.apply(state, requested)).thenApply(done -> Done.DONE));
     }
 
     /** A command that does not go through the queue. */
-    <Q, A> CommandTable answer(CommandType<Q, A> type, Function<Q, CompletableFuture<A>> run) {
+    <Q, A> CommandTable handleAsync(CommandType<Q, A> type, Function<Q, CompletableFuture<A>> run) {
         if (byId.put(type.id(), run) != null) {
             throw new IllegalStateException("Duplicate rule for the metadata command " + type.name());
         }
@@ -45,11 +46,11 @@ final class CommandTable {
     }
 
     @SuppressWarnings("unchecked") // put there with the same type
-    <Q, A> CompletableFuture<A> run(CommandType<Q, A> type, Q question) {
+    <Q, A> CompletableFuture<A> run(CommandType<Q, A> type, Q request) {
         Function<Q, CompletableFuture<A>> rule = (Function<Q, CompletableFuture<A>>) byId.get(type.id());
         if (rule == null) {
             throw new IllegalArgumentException("No rule for the metadata command " + type.name());
         }
-        return rule.apply(question);
+        return rule.apply(request);
     }
 }

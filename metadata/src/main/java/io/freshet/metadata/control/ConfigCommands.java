@@ -27,9 +27,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** Commands that change configurations, by Kafka's own rules. Metadata thread. */
 final class ConfigCommands {
-    private final Inputs inputs;
+    private final CommandInputs inputs;
 
-    ConfigCommands(Inputs inputs) {
+    ConfigCommands(CommandInputs inputs) {
         this.inputs = inputs;
     }
 
@@ -61,7 +61,7 @@ final class ConfigCommands {
     private static Decision<Map<ConfigResource, ApiError>> decision(
             Speculation state, ConfigAlterations.Altered altered, boolean validateOnly) {
         if (validateOnly) {
-            return Decision.of(List.of(), altered.answers());
+            return Decision.of(List.of(), altered.responses());
         }
         List<ApiMessageAndVersion> records = new ArrayList<>(altered.records());
         for (ApiMessageAndVersion entry : altered.records()) {
@@ -76,7 +76,7 @@ final class ConfigCommands {
                 }
             }
         }
-        return Decision.of(records, altered.answers());
+        return Decision.of(records, altered.responses());
     }
 
     /** Whether the topic moves between lanes that fail over, on every broker: then no block WAL holds records of it. */
@@ -106,8 +106,8 @@ final class ConfigCommands {
                 (name, value) -> operations.put(name, new AbstractMap.SimpleImmutableEntry<>(OpType.SET, value)));
         ConfigAlterations.Altered altered =
                 rules(image, List.of(resource)).incremental(Map.of(resource, operations), true);
-        ApiError answer = altered.answers().getOrDefault(resource, ApiError.NONE);
-        return new NewTopicConfigs(altered.records(), answer);
+        ApiError response = altered.responses().getOrDefault(resource, ApiError.NONE);
+        return new NewTopicConfigs(altered.records(), response);
     }
 
     private ConfigAlterations rules(MetadataImage image, Collection<ConfigResource> resources) {
@@ -157,6 +157,6 @@ final class ConfigCommands {
         }
     }
 
-    /** @param records empty if {@code answer} is a failure */
-    record NewTopicConfigs(List<ApiMessageAndVersion> records, ApiError answer) {}
+    /** @param records empty if {@code response} is a failure */
+    record NewTopicConfigs(List<ApiMessageAndVersion> records, ApiError response) {}
 }

@@ -3,9 +3,9 @@ package io.freshet.metadata.control;
 
 import io.freshet.common.stream.LeaderEras;
 import io.freshet.metadata.MemberState;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.control.Command.Decision;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import io.freshet.metadata.state.ManifestView.StreamBounds;
 import java.util.ArrayList;
@@ -30,26 +30,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elections that an operator asks for. A preferred one is a wish that the present leader fulfils. An unclean one takes a
- * partition from a broker that is gone and alone has its newest records: those are given up. Metadata thread.
+ * Leader elections requested by an operator. A preferred election creates a pending reassignment, which the current leader completes. An
+ * unclean election takes a partition from a dead broker that has the only copy of its latest records, and discards those records. Confined
+ * to the metadata thread.
  */
 final class ElectionCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionCommands.class);
 
     private final Speculation state;
     private final ElectionType type;
-    private final Map<Integer, Standing> standings;
-    private final Spread spread;
+    private final Map<Integer, BrokerEligibility> standings;
+    private final PartitionDistributor spread;
     private final List<ApiMessageAndVersion> records = new ArrayList<>();
 
     private ElectionCommands(Speculation state, ElectionType type) {
         this.state = state;
         this.type = type;
-        this.standings = Standing.of(state);
-        this.spread = new Spread(
+        this.standings = BrokerEligibility.of(state);
+        this.spread = new PartitionDistributor(
                 standings.values().stream()
-                        .filter(Standing::isWelcome)
-                        .map(Standing::brokerId)
+                        .filter(BrokerEligibility::isWelcome)
+                        .map(BrokerEligibility::brokerId)
                         .toList(),
                 LeaderMoves.ledCounts(state.image()));
     }
@@ -62,26 +63,26 @@ final class ElectionCommands {
             throw new InvalidRequestException("Unknown election type " + request.electionType(), e);
         }
         ElectionCommands election = new ElectionCommands(state, type);
-        ElectLeadersResponseData answer = new ElectLeadersResponseData();
+        ElectLeadersResponseData response = new ElectLeadersResponseData();
         if (request.topicPartitions() == null) {
-            election.electAll(answer);
+            election.electAll(response);
         } else {
             for (TopicPartitions topic : request.topicPartitions()) {
                 ReplicaElectionResult ofTopic = new ReplicaElectionResult().setTopic(topic.topic());
-                answer.replicaElectionResults().add(ofTopic);
+                response.replicaElectionResults().add(ofTopic);
                 for (int partition : topic.partitions()) {
                     ofTopic.partitionResult().add(result(partition, election.elect(topic.topic(), partition)));
                 }
             }
         }
-        return Decision.of(election.records, answer);
+        return Decision.of(election.records, response);
     }
 
-    /** Partitions that need no election are left out of the answer. */
-    private void electAll(ElectLeadersResponseData answer) {
+    /** The response omits partitions that need no election. */
+    private void electAll(ElectLeadersResponseData response) {
         for (TopicImage topic : LeaderMoves.inOrder(state.image())) {
             ReplicaElectionResult ofTopic = new ReplicaElectionResult().setTopic(topic.name());
-            answer.replicaElectionResults().add(ofTopic);
+            response.replicaElectionResults().add(ofTopic);
             for (int partition : new TreeMap<>(topic.partitions()).keySet()) {
                 ApiError error = elect(topic.name(), partition);
                 if (error.error() != Errors.ELECTION_NOT_NEEDED) {
@@ -110,7 +111,7 @@ final class ElectionCommands {
         }
         return type == ElectionType.PREFERRED
                 ? prefer(topic, partitionId, partition)
-                : giveUpRecords(topic, partitionId, partition);
+                : discardRecords(topic, partitionId, partition);
     }
 
     private ApiError prefer(TopicImage topic, int partitionId, PartitionRegistration partition) {
@@ -118,18 +119,19 @@ final class ElectionCommands {
         if (partition.leader == preferred) {
             return new ApiError(Errors.ELECTION_NOT_NEEDED);
         }
-        Standing target = standings.get(preferred);
+        BrokerEligibility target = standings.get(preferred);
         if (target == null || !target.isWelcome()) {
             return new ApiError(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
         }
-        if (state.manifests().members().wishedOwner(topic.id(), partitionId) != preferred) {
-            records.add(new MoveWishRecord(new MoveWish(topic.id(), partitionId, preferred)).versioned());
+        if (state.manifests().members().pendingOwner(topic.id(), partitionId) != preferred) {
+            records.add(new PendingReassignmentRecord(new PendingReassignment(topic.id(), partitionId, preferred))
+                    .versioned());
         }
         return ApiError.NONE;
     }
 
-    private ApiError giveUpRecords(TopicImage topic, int partitionId, PartitionRegistration partition) {
-        Standing leader = standings.get(partition.leader);
+    private ApiError discardRecords(TopicImage topic, int partitionId, PartitionRegistration partition) {
+        BrokerEligibility leader = standings.get(partition.leader);
         if (leader != null && !leader.isGone()) {
             return new ApiError(Errors.ELECTION_NOT_NEEDED);
         }
@@ -157,9 +159,16 @@ final class ElectionCommands {
                             + " is in the last era, so no further unclean election is possible; restart broker "
                             + partition.leader + ", or copy the readable records to a new topic");
         }
-        boolean hasWish = state.manifests().members().wishedOwner(topic.id(), partitionId) != MoveWish.NONE;
+        boolean hasPendingReassignment =
+                state.manifests().members().pendingOwner(topic.id(), partitionId) != PendingReassignment.NONE;
         LeaderMoves.addUnclean(
-                records, state.image(), topic.id(), partitionId, partition, newLeader.getAsInt(), hasWish);
+                records,
+                state.image(),
+                topic.id(),
+                partitionId,
+                partition,
+                newLeader.getAsInt(),
+                hasPendingReassignment);
         LOG.warn(
                 "Unclean election moves {}-{} from broker {} to broker {}: records starting at offset {}"
                         + " that only broker {} can read are discarded",

@@ -58,13 +58,13 @@ final class FailedStarts {
         if (isOver && !waitingSinceNs.containsKey(brokerId)) {
             return false; // it may have served; others have begun to take over what it led, or cannot
         }
-        Map<Integer, Standing> standings = Standing.of(state);
+        Map<Integer, BrokerEligibility> standings = BrokerEligibility.of(state);
         boolean areThereOthers = standings.values().stream()
                 .anyMatch(other -> other.brokerId() != brokerId && other.isServing() && !other.isStopping());
         if (!areThereOthers || !leadsAnything(image, brokerId)) {
             return false;
         }
-        Standing own = standings.get(brokerId);
+        BrokerEligibility own = standings.get(brokerId);
         return !isOver
                 || (own != null && own.hasOpenWal())
                 || !FailoverPlanner.of(state).plan().isEmpty();

@@ -3,7 +3,7 @@ package io.freshet.metadata.control;
 
 import io.freshet.metadata.Failover;
 import io.freshet.metadata.Manifests;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.control.ClusterLoads.PartitionKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,16 +22,19 @@ public final class FailoverForecast {
 
     /** See {@link Failover#of}. */
     public static Failover of(MetadataImage image, Manifests manifests, Set<Integer> lost) {
-        Map<Integer, Standing> standings = Standing.of(image, manifests.members(), manifests.wals());
-        standings.replaceAll((id, standing) -> lost.contains(id) ? standing.lost() : standing);
-        Map<PartitionKey, Integer> wishes = new HashMap<>();
+        Map<Integer, BrokerEligibility> standings = BrokerEligibility.of(image, manifests.members(), manifests.wals());
+        standings.replaceAll((id, eligibility) -> lost.contains(id) ? eligibility.lost() : eligibility);
+        Map<PartitionKey, Integer> pendingReassignments = new HashMap<>();
         manifests
-                .wishes()
-                .forEach(wish -> wishes.put(new PartitionKey(wish.topicId(), wish.partition()), wish.targetBrokerId()));
+                .pendingReassignments()
+                .forEach(reassignment -> pendingReassignments.put(
+                        new PartitionKey(reassignment.topicId(), reassignment.partition()),
+                        reassignment.targetBrokerId()));
         FailoverPlanner planner = new FailoverPlanner(
                 image,
                 standings,
-                (topicId, partition) -> wishes.getOrDefault(new PartitionKey(topicId, partition), MoveWish.NONE),
+                (topicId, partition) -> pendingReassignments.getOrDefault(
+                        new PartitionKey(topicId, partition), PendingReassignment.NONE),
                 manifests::laneChangeOffset,
                 Integer.MAX_VALUE);
         return described(image, planner.plan(), lost);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.state.ClusterState.Speculation;
@@ -24,10 +24,10 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the partitions of brokers that are gone to brokers that serve: a function of the state, the same everywhere. Only
- * when every S3 and express WAL of the old leader is sealed, since the new one reads what is in no object from there; and never while
- * records may lie in another lane of the old leader, which it alone can read: such partitions wait for it. Their
- * leader stays written down until then, so that a leader epoch is spent once; metadata answers say that it is not available.
+ * Reassigns the partitions of dead brokers to serving brokers, as a deterministic function of the state. A partition moves only when every
+ * S3 and express WAL of its old leader is sealed, because the new leader reads the records that are not yet uploaded from them. If records
+ * may be in another WAL that only the old leader can read, the partition waits for that broker. The old leader remains recorded until then,
+ * so that only one leader epoch is used; metadata responses report it as unavailable.
  */
 final class FailoverPlanner {
     /** The name of the topic configuration. */
@@ -39,56 +39,56 @@ final class FailoverPlanner {
     private static final MetadataLogSerde SERDE = new MetadataLogSerde();
 
     private final MetadataImage image;
-    private final Map<Integer, Standing> standings;
-    private final Wishes wishes;
+    private final Map<Integer, BrokerEligibility> standings;
+    private final Reassignments pendingReassignments;
     private final ToLongFunction<Uuid> laneChangeOffset;
     private final int maxBatchBytes;
 
     FailoverPlanner(
             MetadataImage image,
-            Map<Integer, Standing> standings,
-            Wishes wishes,
+            Map<Integer, BrokerEligibility> standings,
+            Reassignments pendingReassignments,
             ToLongFunction<Uuid> laneChangeOffset,
             int maxBatchBytes) {
         this.image = image;
         this.standings = standings;
-        this.wishes = wishes;
+        this.pendingReassignments = pendingReassignments;
         this.laneChangeOffset = laneChangeOffset;
         this.maxBatchBytes = maxBatchBytes;
     }
 
     static FailoverPlanner of(Speculation state) {
-        return of(state, Standing.of(state));
+        return of(state, BrokerEligibility.of(state));
     }
 
     /** The planner as it would be if the broker were gone and its WALs were sealed. */
     static FailoverPlanner without(Speculation state, int brokerId) {
-        Map<Integer, Standing> standings = new TreeMap<>(Standing.of(state));
-        standings.computeIfPresent(brokerId, (id, standing) -> standing.lost());
+        Map<Integer, BrokerEligibility> standings = new TreeMap<>(BrokerEligibility.of(state));
+        standings.computeIfPresent(brokerId, (id, eligibility) -> eligibility.lost());
         return of(state, standings);
     }
 
-    private static FailoverPlanner of(Speculation state, Map<Integer, Standing> standings) {
+    private static FailoverPlanner of(Speculation state, Map<Integer, BrokerEligibility> standings) {
         MemberView members = state.manifests().members();
         return new FailoverPlanner(
-                state.image(), standings, members::wishedOwner, members::laneChangeOffset, MAX_BATCH_BYTES);
+                state.image(), standings, members::pendingOwner, members::laneChangeOffset, MAX_BATCH_BYTES);
     }
 
-    /** Where a partition was to move, {@link MoveWish#NONE} if nowhere. */
-    interface Wishes {
+    /** Where a partition was to move, {@link PendingReassignment#NONE} if nowhere. */
+    interface Reassignments {
         int target(Uuid topicId, int partition);
     }
 
     /** The next batch of changes; empty if there is nothing that can be done now. */
     List<ApiMessageAndVersion> plan() {
-        if (standings.values().stream().noneMatch(Standing::isGone)) {
+        if (standings.values().stream().noneMatch(BrokerEligibility::isGone)) {
             return List.of();
         }
         List<Orphan> orphans = orphans();
         if (orphans.isEmpty()) {
             return List.of();
         }
-        Spread spread = new Spread(takers(), LeaderMoves.ledCounts(image));
+        PartitionDistributor spread = new PartitionDistributor(takers(), LeaderMoves.ledCounts(image));
         if (spread.size() == 0) {
             return List.of();
         }
@@ -113,14 +113,14 @@ final class FailoverPlanner {
 
     /** Brokers that may lead more; drained ones only if there are no others. */
     private List<Integer> takers() {
-        List<Integer> welcome = ids(Standing::isWelcome);
-        return welcome.isEmpty() ? ids(standing -> standing.isServing() && !standing.isStopping()) : welcome;
+        List<Integer> welcome = ids(BrokerEligibility::isWelcome);
+        return welcome.isEmpty() ? ids(eligibility -> eligibility.isServing() && !eligibility.isStopping()) : welcome;
     }
 
-    private List<Integer> ids(Predicate<Standing> which) {
+    private List<Integer> ids(Predicate<BrokerEligibility> which) {
         return standings.values().stream()
                 .filter(which)
-                .map(Standing::brokerId)
+                .map(BrokerEligibility::brokerId)
                 .sorted()
                 .toList();
     }
@@ -129,8 +129,8 @@ final class FailoverPlanner {
     private List<Orphan> orphans() {
         Set<Integer> servingOrBack = new HashSet<>();
         standings.values().stream()
-                .filter(standing -> !standing.isGone() || standing.hasOpenWal())
-                .forEach(standing -> servingOrBack.add(standing.brokerId()));
+                .filter(eligibility -> !eligibility.isGone() || eligibility.hasOpenWal())
+                .forEach(eligibility -> servingOrBack.add(eligibility.brokerId()));
         List<Orphan> orphans = new ArrayList<>();
         for (TopicImage topic : image.topics().topicsById().values()) {
             for (Map.Entry<Integer, PartitionRegistration> entry :
@@ -147,8 +147,8 @@ final class FailoverPlanner {
         return orphans;
     }
 
-    /** Whether records of the topic may lie in a lane that only the broker itself can read. */
-    private boolean waitsFor(TopicImage topic, @Nullable Standing leader) {
+    /** Whether records of the topic may be stored in a WAL that only this broker can read. */
+    private boolean waitsFor(TopicImage topic, @Nullable BrokerEligibility leader) {
         if (leader == null || leader.walLanes().stream().allMatch(WalLanes::isShared)) {
             return false;
         }
@@ -159,12 +159,12 @@ final class FailoverPlanner {
                 || laneChangeOffset.applyAsLong(topic.id()) > leader.settledOffset();
     }
 
-    private List<ApiMessageAndVersion> move(Orphan orphan, Spread spread) {
+    private List<ApiMessageAndVersion> move(Orphan orphan, PartitionDistributor spread) {
         List<ApiMessageAndVersion> records = new ArrayList<>();
         List<Integer> wanted = LeaderMoves.wantedReplicas(orphan.partition);
-        int wished = wishes.target(orphan.topicId, orphan.partitionId);
-        int newLeader = wished != MoveWish.NONE && isWelcome(wished)
-                ? wished
+        int pendingTarget = pendingReassignments.target(orphan.topicId, orphan.partitionId);
+        int newLeader = pendingTarget != PendingReassignment.NONE && isWelcome(pendingTarget)
+                ? pendingTarget
                 : spread.nextAfter(orphan.partition.leader, standings, wanted::contains)
                         .orElseThrow();
         LeaderMoves.add(
@@ -174,13 +174,13 @@ final class FailoverPlanner {
                 orphan.partitionId,
                 orphan.partition,
                 newLeader,
-                wished != MoveWish.NONE);
+                pendingTarget != PendingReassignment.NONE);
         return records;
     }
 
     private boolean isWelcome(int brokerId) {
-        Standing standing = standings.get(brokerId);
-        return standing != null && standing.isWelcome();
+        BrokerEligibility eligibility = standings.get(brokerId);
+        return eligibility != null && eligibility.isWelcome();
     }
 
     private record Orphan(Uuid topicId, int partitionId, PartitionRegistration partition) {}

@@ -92,7 +92,7 @@ final class FeatureCommands {
                 true);
     }
 
-    /** What a node tells of itself when it registers, as broker or as controller. */
+    /** The supported features that a broker or controller reports when it registers. */
     static Map<String, VersionRange> supported(FreshetVersion.Range versions) {
         Map<String, VersionRange> all = new java.util.TreeMap<>();
         all.put(
@@ -114,7 +114,7 @@ final class FeatureCommands {
         for (FeatureUpdateKey update : request.featureUpdates()) {
             short level = update.maxVersionLevel();
             short present = present(image, update.feature());
-            ApiError error = refusal(image, update.feature(), level);
+            ApiError error = rejection(image, update.feature(), level);
             if (error.isSuccess() && level < present) {
                 error = FeatureDowngrades.check(update, present);
             }
@@ -143,7 +143,7 @@ final class FeatureCommands {
                 : image.features().finalizedVersions().getOrDefault(feature, (short) 0);
     }
 
-    private ApiError refusal(MetadataImage image, String feature, short level) {
+    private ApiError rejection(MetadataImage image, String feature, short level) {
         if (!supported(FreshetVersion.SUPPORTED).containsKey(feature)) {
             return new ApiError(
                     Errors.INVALID_UPDATE_VERSION,
@@ -180,7 +180,7 @@ final class FeatureCommands {
                         + " was requested; upgrade the node first, or remove it from the cluster");
     }
 
-    /** Of what happened before there is no record: the careful answer is that anything may have been. */
+    /** The earlier history was not recorded, so this conservatively assumes that any WAL may have been used. */
     private static void addWhatWasNotWritten(Speculation state, List<ApiMessageAndVersion> records) {
         for (BrokerRegistration broker : state.image().cluster().brokers().values()) {
             records.add(new MemberRecord(new MemberState(broker.id(), broker.epoch(), false, false, ALL_LANES))

@@ -5,7 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.ClusterController.PartitionHandOver;
 import io.freshet.metadata.MemberState;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.ArrayList;
@@ -38,23 +38,24 @@ final class HandOverCommands {
                     ErrorKind.INVALID,
                     "Cannot hand over " + partitions.size() + " partitions at once; the maximum is " + MAX_PARTITIONS);
         }
-        Map<Integer, Standing> standings = Standing.of(state);
+        Map<Integer, BrokerEligibility> standings = BrokerEligibility.of(state);
         List<ApiMessageAndVersion> records = new ArrayList<>();
         List<Boolean> isMoved = new ArrayList<>();
         for (PartitionHandOver wanted : partitions) {
             PartitionRegistration partition = ledBy(state, brokerId, wanted);
             if (wanted.targetBrokerId() == brokerId) {
                 if (partition != null) {
-                    records.add(LeaderMoves.versioned(state.image(), takenAnew(brokerId, wanted)));
+                    records.add(LeaderMoves.versioned(state.image(), reacquired(brokerId, wanted)));
                 }
                 isMoved.add(partition != null);
                 continue;
             }
-            Standing target = standings.get(wanted.targetBrokerId());
+            BrokerEligibility target = standings.get(wanted.targetBrokerId());
             boolean canMove = partition != null && target != null && target.isServing() && !target.isStopping();
             if (canMove && partition != null) {
-                boolean hasWish =
-                        state.manifests().members().wishedOwner(wanted.topicId(), wanted.partition()) != MoveWish.NONE;
+                boolean hasPendingReassignment =
+                        state.manifests().members().pendingOwner(wanted.topicId(), wanted.partition())
+                                != PendingReassignment.NONE;
                 LeaderMoves.add(
                         records,
                         state.image(),
@@ -62,15 +63,15 @@ final class HandOverCommands {
                         wanted.partition(),
                         partition,
                         wanted.targetBrokerId(),
-                        hasWish);
+                        hasPendingReassignment);
             }
             isMoved.add(canMove);
         }
         return Decision.of(records, List.copyOf(isMoved));
     }
 
-    /** The same leader under a new leader epoch; a reassignment and a wish stand. */
-    private static PartitionChangeRecord takenAnew(int brokerId, PartitionHandOver wanted) {
+    /** Keeps the leader under a new leader epoch. Pending reassignments are preserved. */
+    private static PartitionChangeRecord reacquired(int brokerId, PartitionHandOver wanted) {
         return new PartitionChangeRecord()
                 .setTopicId(wanted.topicId())
                 .setPartitionId(wanted.partition())

@@ -27,12 +27,12 @@ final class JobLeases {
         this.clock = clock;
     }
 
-    Decision<Boolean> ask(Speculation state, String job, int brokerId, long brokerEpoch, long durationMs) {
+    Decision<Boolean> request(Speculation state, String job, int brokerId, long brokerEpoch, long durationMs) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
-        return Decision.of(List.of(), ask(job, brokerId, durationMs));
+        return Decision.of(List.of(), request(job, brokerId, durationMs));
     }
 
-    boolean ask(String job, int brokerId, long durationMs) {
+    boolean request(String job, int brokerId, long durationMs) {
         if (job.isEmpty() || job.length() > MAX_JOB_LENGTH || durationMs < 1 || durationMs > MAX_DURATION_MS) {
             throw new FreshetException(
                     ErrorKind.INVALID,

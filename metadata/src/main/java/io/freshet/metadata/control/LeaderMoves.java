@@ -2,8 +2,8 @@
 package io.freshet.metadata.control;
 
 import io.freshet.common.stream.LeaderEras;
-import io.freshet.metadata.MoveWish;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,7 +23,6 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 final class LeaderMoves {
     private LeaderMoves() {}
 
-    /** Whether a reassignment of the partition is under way. */
     static boolean isReassigning(PartitionRegistration partition) {
         return partition.addingReplicas.length > 0 || partition.removingReplicas.length > 0;
     }
@@ -49,7 +48,7 @@ final class LeaderMoves {
         return replicas;
     }
 
-    /** Adds what makes {@code newLeader} the leader under a new epoch, ends a reassignment, and fulfils a wish. */
+    /** Adds the records that make {@code newLeader} the leader under a new epoch and complete any pending reassignment. */
     static void add(
             List<ApiMessageAndVersion> records,
             MetadataImage image,
@@ -57,14 +56,14 @@ final class LeaderMoves {
             int partitionId,
             PartitionRegistration partition,
             int newLeader,
-            boolean hasWish) {
+            boolean hasPendingReassignment) {
         records.add(versioned(image, change(topicId, partitionId, partition, newLeader)));
-        addFulfilled(records, topicId, partitionId, hasWish);
+        addFulfilled(records, topicId, partitionId, hasPendingReassignment);
     }
 
     /**
-     * As {@link #add}, but the new leader epoch is the first of a new era ({@link LeaderEras}): what only the old leader can read is given up.
-     * Kafka's record of a change can only count leader epochs up by one, so this is the record of a whole partition.
+     * Like {@link #add}, but the new leader epoch starts a new era ({@link LeaderEras}), which discards the records that only the old
+     * leader can read. Writes a full partition record, because Kafka's change record can only increment the leader epoch by one.
      */
     static void addUnclean(
             List<ApiMessageAndVersion> records,
@@ -73,13 +72,13 @@ final class LeaderMoves {
             int partitionId,
             PartitionRegistration partition,
             int newLeader,
-            boolean hasWish) {
+            boolean hasPendingReassignment) {
         ApiMessageAndVersion changed = partition
                 .merge(change(topicId, partitionId, partition, newLeader))
                 .toRecord(topicId, partitionId, new ImageWriterOptions.Builder(image).build());
         ((PartitionRecord) changed.message()).setLeaderEpoch(LeaderEras.next(partition.leaderEpoch));
         records.add(changed);
-        addFulfilled(records, topicId, partitionId, hasWish);
+        addFulfilled(records, topicId, partitionId, hasPendingReassignment);
     }
 
     private static PartitionChangeRecord change(
@@ -93,9 +92,11 @@ final class LeaderMoves {
     }
 
     private static void addFulfilled(
-            List<ApiMessageAndVersion> records, Uuid topicId, int partitionId, boolean hasWish) {
-        if (hasWish) {
-            records.add(new MoveWishRecord(new MoveWish(topicId, partitionId, MoveWish.NONE)).versioned());
+            List<ApiMessageAndVersion> records, Uuid topicId, int partitionId, boolean hasPendingReassignment) {
+        if (hasPendingReassignment) {
+            records.add(new PendingReassignmentRecord(
+                            new PendingReassignment(topicId, partitionId, PendingReassignment.NONE))
+                    .versioned());
         }
     }
 

@@ -40,7 +40,7 @@ final class MemberCommands {
         return known;
     }
 
-    /** Whether the registration has to change for what the heartbeat says. */
+    /** Whether the heartbeat requires a change to the registration. */
     static boolean isChange(BrokerRegistration known, BrokerHeartbeat heartbeat) {
         return (known.fenced() && mayServe(heartbeat)) || (heartbeat.wantsShutdown() && !known.inControlledShutdown());
     }
@@ -126,7 +126,7 @@ final class MemberCommands {
                 .setFenced(BrokerRegistrationFencingChange.FENCE.value()));
     }
 
-    /** Once a session is over others may bring in what its lanes held, and what they say counts. */
+    /** Ignored after the session has ended, because other nodes may then import the broker's WALs and their result takes precedence. */
     static Decision<Boolean> noteLanes(Speculation state, int brokerId, long brokerEpoch, WalLanes lanes) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
         MemberState member = state.manifests().members().member(brokerId);

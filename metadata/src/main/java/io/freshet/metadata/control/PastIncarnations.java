@@ -9,8 +9,8 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Incarnations of brokers that others have replaced while this node led, the newest thousand. A registration that travelled for long may
- * arrive when its sender has registered anew, and must not take that one's place. Metadata thread.
+ * The last thousand broker incarnations that were replaced while this node was the leader. A delayed registration may arrive after its
+ * sender has re-registered, and must not replace the newer one. Confined to the metadata thread.
  */
 final class PastIncarnations {
     private static final int KEPT = 1_000;

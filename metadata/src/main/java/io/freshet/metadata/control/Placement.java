@@ -34,17 +34,17 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  */
 final class Placement {
     private final MetadataImage image;
-    private final List<Standing> active;
+    private final List<BrokerEligibility> active;
     private final Map<Integer, Integer> led;
     private final ZoneShares zones;
 
     Placement(Speculation state) {
-        this(state.image(), Standing.of(state).values());
+        this(state.image(), BrokerEligibility.of(state).values());
     }
 
-    Placement(MetadataImage image, Collection<Standing> brokers) {
+    Placement(MetadataImage image, Collection<BrokerEligibility> brokers) {
         this.image = image;
-        this.active = brokers.stream().filter(Standing::isWelcome).toList();
+        this.active = brokers.stream().filter(BrokerEligibility::isWelcome).toList();
         this.zones = new ZoneShares(active.stream()
                 .map(broker -> new ClusterLoad.Broker(broker.brokerId(), broker.rack(), true))
                 .toList());
@@ -82,21 +82,21 @@ final class Placement {
             }
             List<Integer> replicas = new ArrayList<>();
             Set<Optional<String>> racks = new HashSet<>();
-            Standing leader = least(
+            BrokerEligibility leader = leastLoaded(
                     active,
                     broker -> (count(ledHere, broker) * ZONE_RANKS + zoneRank(broker)) * WEIGHT + count(led, broker));
             take(leader, replicas, racks);
             addLeader(leader.brokerId());
             led.merge(leader.brokerId(), 1, Integer::sum);
             while (replicas.size() < Math.min(replicationFactor, active.size())) {
-                List<Standing> left = active.stream()
+                List<BrokerEligibility> left = active.stream()
                         .filter(broker -> !replicas.contains(broker.brokerId()))
                         .toList();
-                List<Standing> elsewhere = left.stream()
+                List<BrokerEligibility> elsewhere = left.stream()
                         .filter(broker -> !racks.contains(rack(broker)))
                         .toList();
                 take(
-                        least(elsewhere.isEmpty() ? left : elsewhere, broker -> count(namedHere, broker)),
+                        leastLoaded(elsewhere.isEmpty() ? left : elsewhere, broker -> count(namedHere, broker)),
                         replicas,
                         racks);
             }
@@ -112,7 +112,7 @@ final class Placement {
         }
 
         /** 0 if the broker's zone needs the next partition, 1 if it has room for it, and 2 if it has its share. */
-        private int zoneRank(Standing broker) {
+        private int zoneRank(BrokerEligibility broker) {
             int zone = zones.of(broker.brokerId());
             if (ledInZone[zone] < zones.minimum(zone, ledInZones + 1)) {
                 return 0;
@@ -120,7 +120,7 @@ final class Placement {
             return ledInZone[zone] < zones.maximum(zone, ledInZones + 1) ? 1 : 2;
         }
 
-        private void take(Standing broker, List<Integer> replicas, Set<Optional<String>> racks) {
+        private void take(BrokerEligibility broker, List<Integer> replicas, Set<Optional<String>> racks) {
             replicas.add(broker.brokerId());
             racks.add(rack(broker));
             namedHere.merge(broker.brokerId(), 1, Integer::sum);
@@ -132,15 +132,16 @@ final class Placement {
 
     private static final int ZONE_RANKS = 3;
 
-    private static long count(Map<Integer, Integer> counts, Standing broker) {
+    private static long count(Map<Integer, Integer> counts, BrokerEligibility broker) {
         return counts.getOrDefault(broker.brokerId(), 0);
     }
 
-    private static Optional<String> rack(Standing broker) {
+    private static Optional<String> rack(BrokerEligibility broker) {
         return Optional.ofNullable(broker.rack());
     }
 
-    private static Standing least(List<Standing> brokers, ToLongFunction<Standing> weight) {
+    private static BrokerEligibility leastLoaded(
+            List<BrokerEligibility> brokers, ToLongFunction<BrokerEligibility> weight) {
         return brokers.stream().min(Comparator.comparingLong(weight)).orElseThrow();
     }
 
@@ -148,7 +149,7 @@ final class Placement {
         requireValid(image, replicas);
     }
 
-    /** Checks a list of brokers that somebody named; of a new partition, the first active one becomes the owner. */
+    /** Validates a manual replica assignment. The first active broker becomes the owner of a new partition. */
     static void requireValid(MetadataImage image, List<Integer> replicas) {
         if (replicas.isEmpty()) {
             throw new InvalidReplicaAssignmentException(

@@ -14,13 +14,13 @@ import org.apache.kafka.controller.QuotaRules;
 final class QuotaCommands {
     private QuotaCommands() {}
 
-    /** Each entity's quotas are changed or refused by themselves. */
+    /** The changes to each entity's quotas are applied or rejected independently. */
     static Decision<AlterClientQuotasResponseData> alter(Speculation state, AlterClientQuotasRequestData request) {
         AlterClientQuotasRequest parsed =
                 new AlterClientQuotasRequest(request, AlterClientQuotasRequestData.HIGHEST_SUPPORTED_VERSION);
         QuotaRules.Change change = QuotaRules.change(state.image().clientQuotas(), parsed.entries());
-        AlterClientQuotasResponseData answer = AlterClientQuotasResponse.fromQuotaEntities(change.outcomes(), 0)
+        AlterClientQuotasResponseData response = AlterClientQuotasResponse.fromQuotaEntities(change.outcomes(), 0)
                 .data();
-        return Decision.of(request.validateOnly() ? List.of() : change.records(), answer);
+        return Decision.of(request.validateOnly() ? List.of() : change.records(), response);
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.control.Command.Decision;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,17 +26,17 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * Reassignments, as Kafka's tool asks for them. Replicas are names here, so one that keeps the leader is done at once; one that
- * takes the leader away is noted in the partition as in Kafka, with a wish for the move, and done when the leader has handed
- * over or is gone. Metadata thread.
+ * Reassignments as requested by Kafka's tool. Replicas are only nominal, so a reassignment that keeps the leader completes immediately. One
+ * that removes the leader is recorded in the partition as in Kafka, along with a pending reassignment, and completes when the leader has
+ * handed over or is gone. Confined to the metadata thread.
  */
 final class ReassignCommands {
     private ReassignCommands() {}
 
     static Decision<AlterPartitionReassignmentsResponseData> alter(
             Speculation state, AlterPartitionReassignmentsRequestData request) {
-        Map<Integer, Standing> standings = Standing.of(state);
-        AlterPartitionReassignmentsResponseData answer = new AlterPartitionReassignmentsResponseData()
+        Map<Integer, BrokerEligibility> standings = BrokerEligibility.of(state);
+        AlterPartitionReassignmentsResponseData response = new AlterPartitionReassignmentsResponseData()
                 .setErrorMessage(null)
                 .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
         List<ApiMessageAndVersion> records = new ArrayList<>();
@@ -56,14 +56,14 @@ final class ReassignCommands {
                                 .setErrorCode(error.error().code())
                                 .setErrorMessage(error.message()));
             }
-            answer.responses().add(ofTopic);
+            response.responses().add(ofTopic);
         }
-        return Decision.of(records, answer);
+        return Decision.of(records, response);
     }
 
     private static List<ApiMessageAndVersion> alter(
             Speculation state,
-            Map<Integer, Standing> standings,
+            Map<Integer, BrokerEligibility> standings,
             String topicName,
             ReassignablePartition wanted,
             boolean mayChangeFactor) {
@@ -76,8 +76,8 @@ final class ReassignCommands {
             throw new UnknownTopicOrPartitionException(
                     "Unable to find partition " + topicName + ":" + wanted.partitionIndex() + ".");
         }
-        int wished = state.manifests().members().wishedOwner(topic.id(), wanted.partitionIndex());
-        Change change = new Change(state, standings, topic.id(), wanted.partitionIndex(), partition, wished);
+        int pendingTarget = state.manifests().members().pendingOwner(topic.id(), wanted.partitionIndex());
+        Change change = new Change(state, standings, topic.id(), wanted.partitionIndex(), partition, pendingTarget);
         if (wanted.replicas() == null) {
             return change.cancel();
         }
@@ -94,11 +94,11 @@ final class ReassignCommands {
     /** A change of one partition's replicas. */
     private record Change(
             Speculation state,
-            Map<Integer, Standing> standings,
+            Map<Integer, BrokerEligibility> standings,
             Uuid topicId,
             int partitionId,
             PartitionRegistration partition,
-            int wished) {
+            int pendingTarget) {
         List<ApiMessageAndVersion> cancel() {
             if (!LeaderMoves.isReassigning(partition)) {
                 throw new NoReassignmentInProgressException("No partition reassignment is in progress.");
@@ -130,12 +130,12 @@ final class ReassignCommands {
             int owner = target.stream().filter(this::canTake).findFirst().orElse(target.get(0));
             return List.of(
                     LeaderMoves.versioned(state.image(), change),
-                    new MoveWishRecord(new MoveWish(topicId, partitionId, owner)).versioned());
+                    new PendingReassignmentRecord(new PendingReassignment(topicId, partitionId, owner)).versioned());
         }
 
         private boolean canTake(int brokerId) {
-            Standing standing = standings.get(brokerId);
-            return standing != null && standing.isServing() && !standing.isStopping();
+            BrokerEligibility eligibility = standings.get(brokerId);
+            return eligibility != null && eligibility.isServing() && !eligibility.isStopping();
         }
 
         /** The leader stays, so nothing needs to be handed over. */
@@ -148,8 +148,10 @@ final class ReassignCommands {
                 }
                 records.add(LeaderMoves.versioned(state.image(), change));
             }
-            if (wished != MoveWish.NONE) {
-                records.add(new MoveWishRecord(new MoveWish(topicId, partitionId, MoveWish.NONE)).versioned());
+            if (pendingTarget != PendingReassignment.NONE) {
+                records.add(new PendingReassignmentRecord(
+                                new PendingReassignment(topicId, partitionId, PendingReassignment.NONE))
+                        .versioned());
             }
             return records;
         }

@@ -22,13 +22,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command of compactions. What is wrong in itself (a gap, an object that is not listed) is INVALID; what no longer
- * fits the manifests refuses its stream. Metadata thread.
+ * The segment replacement command used by compaction. A malformed request (a gap, an unlisted object) fails with INVALID. If a replacement
+ * no longer matches the manifest, only its stream is rejected. Confined to the metadata thread.
  */
 final class ReplacementCommands {
-    private final Inputs inputs;
+    private final CommandInputs inputs;
 
-    ReplacementCommands(Inputs inputs) {
+    ReplacementCommands(CommandInputs inputs) {
         this.inputs = inputs;
     }
 
@@ -40,11 +40,11 @@ final class ReplacementCommands {
         requireWhole(removed, inserted);
         requireListed(wanted, manifests.nextObjectId());
         if (wanted.objects().stream().anyMatch(object -> manifests.isObjectKnown(object.objectId()))) {
-            return Decision.of(List.of(), refusedBefore(manifests, inserted));
+            return Decision.of(List.of(), rejectedBefore(manifests, inserted));
         }
         manifests.prefetchStreams(wanted.removed().stream());
         manifests.prefetchSegments(wanted.removed());
-        Set<Long> refused = new TreeSet<>();
+        Set<Long> rejected = new TreeSet<>();
         List<RemovedSegment> leaving = new ArrayList<>();
         List<StreamSegment> coming = new ArrayList<>();
         removed.forEach((streamId, segments) -> {
@@ -53,12 +53,12 @@ final class ReplacementCommands {
                         leaving.add(new RemovedSegment(streamId, segment.startOffset(), segment.objectId())));
                 coming.addAll(segmentsOf(inserted, streamId));
             } else {
-                refused.add(streamId);
+                rejected.add(streamId);
             }
         });
         ReplaceSegmentsRecord change =
                 new ReplaceSegmentsRecord(inputs.clock().wallMs(), wanted.objects(), leaving, coming);
-        return Decision.of(List.of(change.versioned()), refused);
+        return Decision.of(List.of(change.versioned()), rejected);
     }
 
     private static Map<Long, List<StreamSegment>> byStream(List<StreamSegment> segments) {
@@ -151,20 +151,20 @@ final class ReplacementCommands {
     }
 
     /**
-     * What a repeat is told: a stream was accepted if an inserted segment stands. One whose inserted segments have all been
-     * trimmed or replaced since looks refused; its caller reads the manifest anew, which is right then too.
+     * Computes the result of a retry: a stream was accepted if one of its inserted segments still exists. If all of them have since been
+     * trimmed or replaced, the stream is reported as rejected. The caller then rereads the manifest, which is correct in that case too.
      */
-    private static Set<Long> refusedBefore(ManifestView manifests, Map<Long, List<StreamSegment>> inserted) {
-        Set<Long> refused = new TreeSet<>();
+    private static Set<Long> rejectedBefore(ManifestView manifests, Map<Long, List<StreamSegment>> inserted) {
+        Set<Long> rejected = new TreeSet<>();
         inserted.forEach((streamId, segments) -> {
             boolean isStanding = segments.stream()
                     .anyMatch(segment ->
                             manifests.objectOfSegment(streamId, segment.startOffset()) == segment.objectId());
             if (!isStanding) {
-                refused.add(streamId);
+                rejected.add(streamId);
             }
         });
-        return refused;
+        return rejected;
     }
 
     private static FreshetException invalid(String what) {

@@ -145,7 +145,7 @@ final class Revocations {
         // watches.
         watch.probe
                 .connect()
-                .thenCompose(result -> queue.ask(state -> {
+                .thenCompose(result -> queue.query(state -> {
                     watch.isProbing = false;
                     if (watch.equals(watches.get(watch.brokerId))) {
                         onResult(watch, result);

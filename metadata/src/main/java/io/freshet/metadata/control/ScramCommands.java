@@ -46,7 +46,7 @@ final class ScramCommands {
             }
         }
         Altered altered = rules.alter(request, state.image().features().metadataVersionOrThrow());
-        return Decision.of(altered.records(), altered.answer());
+        return Decision.of(altered.records(), altered.response());
     }
 
     static Decision<List<String>> importMissing(Speculation state, List<UserScramCredentialRecord> credentials) {

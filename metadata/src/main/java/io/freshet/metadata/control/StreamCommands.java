@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands on streams and objects. Metadata thread. */
 final class StreamCommands {
-    private final Inputs inputs;
+    private final CommandInputs inputs;
 
-    StreamCommands(Inputs inputs) {
+    StreamCommands(CommandInputs inputs) {
         this.inputs = inputs;
     }
 
@@ -54,7 +54,7 @@ final class StreamCommands {
     }
 
     /**
-     * A record that changes nothing: once it is committed, whatever was before is as well, and this node led until then. An answer
+     * A no-op record. Its commit proves that all earlier records are committed and that this node was the leader until then. A response
      * without a record proves neither.
      */
     static Decision<Boolean> barrier() {
@@ -73,19 +73,19 @@ final class StreamCommands {
     Decision<Set<Long>> commitObject(Speculation state, ObjectCommit commit) {
         requireBrokerEpoch(state.image(), commit.brokerId(), commit.brokerEpoch());
         if (state.manifests().isObjectKnown(commit.objectId())) {
-            return Decision.of(List.of(), refusedBefore(state.manifests(), commit));
+            return Decision.of(List.of(), rejectedBefore(state.manifests(), commit));
         }
         if (commit.objectId() < 1 || commit.objectId() >= state.manifests().nextObjectId()) {
             throw new FreshetException(
                     ErrorKind.INVALID, "Object ID " + commit.objectId() + " was never reserved; reserve IDs first");
         }
         state.manifests().prefetchStreams(commit.segments().stream().map(SegmentCommit::segment));
-        Set<Long> refused = new TreeSet<>();
+        Set<Long> rejected = new TreeSet<>();
         List<StreamSegment> accepted = new ArrayList<>();
         Map<Long, Long> ends = new HashMap<>();
         for (SegmentCommit wanted : commit.segments()) {
             StreamSegment segment = wanted.segment();
-            if (!refused.contains(segment.streamId()) && isAcceptable(state, wanted, ends)) {
+            if (!rejected.contains(segment.streamId()) && isAcceptable(state, wanted, ends)) {
                 ends.put(segment.streamId(), segment.endOffset());
                 accepted.add(new StreamSegment(
                         segment.streamId(),
@@ -96,12 +96,12 @@ final class StreamCommands {
                         segment.minTimestampMs(),
                         segment.maxTimestampMs()));
             } else {
-                refused.add(segment.streamId());
+                rejected.add(segment.streamId());
             }
         }
-        ObjectRecord made = new ObjectRecord(
+        ObjectRecord created = new ObjectRecord(
                 commit.objectId(), commit.sizeBytes(), inputs.clock().wallMs(), accepted);
-        return Decision.of(List.of(made.versioned()), refused);
+        return Decision.of(List.of(created.versioned()), rejected);
     }
 
     private static boolean isAcceptable(Speculation state, SegmentCommit wanted, Map<Long, Long> ends) {
@@ -122,9 +122,12 @@ final class StreamCommands {
         return segment.startOffset() == stream.endOffset() || isBehindTrim;
     }
 
-    /** What a repeated commit refused the first time: what stands neither in a manifest nor below a stream's start. */
-    private static Set<Long> refusedBefore(ManifestView manifests, ObjectCommit commit) {
-        Set<Long> refused = new TreeSet<>();
+    /**
+     * For a retried commit, the streams that the first attempt rejected: those whose segment is neither in the manifest nor below the start
+     * offset.
+     */
+    private static Set<Long> rejectedBefore(ManifestView manifests, ObjectCommit commit) {
+        Set<Long> rejected = new TreeSet<>();
         for (SegmentCommit wanted : commit.segments()) {
             StreamSegment segment = wanted.segment();
             StreamBounds stream = manifests.bounds(segment.streamId());
@@ -132,10 +135,10 @@ final class StreamCommands {
                     || (segment.endOffset() > stream.startOffset()
                             && manifests.objectOfSegment(segment.streamId(), segment.startOffset())
                                     != commit.objectId())) {
-                refused.add(segment.streamId());
+                rejected.add(segment.streamId());
             }
         }
-        return refused;
+        return rejected;
     }
 
     Decision<Boolean> trimStream(Speculation state, long streamId, int leaderEpoch, long newStartOffset) {

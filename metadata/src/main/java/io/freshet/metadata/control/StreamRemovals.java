@@ -33,7 +33,7 @@ public final class StreamRemovals {
     private static final long NOT_SEARCHING = Long.MAX_VALUE;
 
     private final CommandQueue queue;
-    private final Inputs inputs;
+    private final CommandInputs inputs;
 
     /** The segment counts of the known streams without a topic, by stream ID. */
     private final TreeMap<Long, Long> pending = new TreeMap<>();
@@ -42,7 +42,7 @@ public final class StreamRemovals {
     private long searchedStreamId = NOT_SEARCHING;
     private boolean isStepInFlight;
 
-    StreamRemovals(CommandQueue queue, Inputs inputs) {
+    StreamRemovals(CommandQueue queue, CommandInputs inputs) {
         this.queue = queue;
         this.inputs = inputs;
     }

@@ -2,7 +2,7 @@
 package io.freshet.metadata.control;
 
 import io.freshet.common.runtime.Clock;
-import io.freshet.metadata.command.TokenCommandTypes.Asked;
+import io.freshet.metadata.command.TokenCommandTypes.TokenRequest;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.metadata.RemoveDelegationTokenRecord;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 import org.apache.kafka.controller.TokenRules;
-import org.apache.kafka.controller.TokenRules.Answered;
+import org.apache.kafka.controller.TokenRules.Result;
 import org.apache.kafka.metadata.DelegationTokenData;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -38,7 +38,7 @@ final class TokenCommands {
     private final long expiryMs;
     private final long checkIntervalMs;
 
-    TokenCommands(Inputs inputs) {
+    TokenCommands(CommandInputs inputs) {
         this.clock = inputs.clock();
         Object secret = inputs.staticConfig().get(DelegationTokenManagerConfigs.DELEGATION_TOKEN_SECRET_KEY_CONFIG);
         this.secretKey =
@@ -57,19 +57,19 @@ final class TokenCommands {
                 DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS_DEFAULT);
     }
 
-    private static long longOf(Inputs inputs, String key, long orElse) {
+    private static long longOf(CommandInputs inputs, String key, long orElse) {
         return inputs.staticConfig().get(key) instanceof Long value ? value : orElse;
     }
 
     Decision<CreateDelegationTokenResponseData> create(
-            Speculation state, Asked<CreateDelegationTokenRequestData> asked) {
-        Answered<CreateDelegationTokenResponseData> made =
-                rules().create(asked.requester(), asked.request(), version(state));
-        List<ApiMessageAndVersion> records = new ArrayList<>(made.records());
+            Speculation state, TokenRequest<CreateDelegationTokenRequestData> requested) {
+        Result<CreateDelegationTokenResponseData> created =
+                rules().create(requested.requester(), requested.request(), version(state));
+        List<ApiMessageAndVersion> records = new ArrayList<>(created.records());
         if (!records.isEmpty()) {
             records.addAll(removalsOfExpired(state));
         }
-        return Decision.of(records, made.answer());
+        return Decision.of(records, created.response());
     }
 
     private List<ApiMessageAndVersion> removalsOfExpired(Speculation state) {
@@ -83,25 +83,27 @@ final class TokenCommands {
                 .toList();
     }
 
-    Decision<RenewDelegationTokenResponseData> renew(Speculation state, Asked<RenewDelegationTokenRequestData> asked) {
-        TokenRules rules = rulesFor(state, asked.tokenId(), asked.request().hmac());
-        Answered<RenewDelegationTokenResponseData> renewed =
-                rules.renew(asked.requester(), asked.request(), version(state));
-        return Decision.of(renewed.records(), renewed.answer());
+    Decision<RenewDelegationTokenResponseData> renew(
+            Speculation state, TokenRequest<RenewDelegationTokenRequestData> requested) {
+        TokenRules rules =
+                rulesFor(state, requested.tokenId(), requested.request().hmac());
+        Result<RenewDelegationTokenResponseData> renewed =
+                rules.renew(requested.requester(), requested.request(), version(state));
+        return Decision.of(renewed.records(), renewed.response());
     }
 
     Decision<ExpireDelegationTokenResponseData> expire(
-            Speculation state, Asked<ExpireDelegationTokenRequestData> asked) {
-        DelegationTokenData known = state.image().delegationTokens().tokens().get(asked.tokenId());
+            Speculation state, TokenRequest<ExpireDelegationTokenRequestData> requested) {
+        DelegationTokenData known = state.image().delegationTokens().tokens().get(requested.tokenId());
         // Kafka calls a token expired until its next check removes it. Here it may be there for longer.
         boolean isGone =
                 known != null && known.tokenInformation().expiryTimestamp() <= clock.wallMs() - checkIntervalMs;
         TokenRules rules = isGone
                 ? rules()
-                : rulesFor(state, asked.tokenId(), asked.request().hmac());
-        Answered<ExpireDelegationTokenResponseData> ended =
-                rules.expire(asked.requester(), asked.request(), version(state));
-        return Decision.of(ended.records(), ended.answer());
+                : rulesFor(state, requested.tokenId(), requested.request().hmac());
+        Result<ExpireDelegationTokenResponseData> ended =
+                rules.expire(requested.requester(), requested.request(), version(state));
+        return Decision.of(ended.records(), ended.response());
     }
 
     private TokenRules rules() {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.control.Command.Decision;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.StreamRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
@@ -43,10 +43,10 @@ final class TopicCommands {
     /** Kafka's limit on what one request may make. */
     static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
-    private final Inputs inputs;
+    private final CommandInputs inputs;
     private final ConfigCommands configs;
 
-    TopicCommands(Inputs inputs, ConfigCommands configs) {
+    TopicCommands(CommandInputs inputs, ConfigCommands configs) {
         this.inputs = inputs;
         this.configs = configs;
     }
@@ -66,10 +66,11 @@ final class TopicCommands {
                 continue;
             }
             try {
-                Made made = make(state.image(), placement, topic, nextStreamId, describable.contains(topic.name()));
-                records.addAll(made.records);
-                nextStreamId += made.partitions;
-                response.topics().add(made.result);
+                Created created =
+                        build(state.image(), placement, topic, nextStreamId, describable.contains(topic.name()));
+                records.addAll(created.records);
+                nextStreamId += created.partitions;
+                response.topics().add(created.result);
             } catch (ApiException e) {
                 response.topics().add(failure(topic.name(), ApiError.fromThrowable(e)));
             }
@@ -83,8 +84,8 @@ final class TopicCommands {
             if (!topic.assignments().isEmpty()) {
                 partitions += topic.assignments().size();
             } else {
-                int asked = topic.numPartitions();
-                partitions += asked == -1 ? inputs.defaultPartitions() : Math.max(0, asked);
+                int requested = topic.numPartitions();
+                partitions += requested == -1 ? inputs.defaultPartitions() : Math.max(0, requested);
             }
         }
         if (partitions > MAX_PARTITIONS_PER_REQUEST) {
@@ -127,7 +128,7 @@ final class TopicCommands {
                 .setErrorMessage(error.message());
     }
 
-    private Made make(
+    private Created build(
             MetadataImage image, Placement placement, CreatableTopic topic, long firstStreamId, boolean isDescribable) {
         Map<String, String> values = new LinkedHashMap<>();
         for (CreatableTopicConfig config : topic.configs()) {
@@ -137,8 +138,8 @@ final class TopicCommands {
             values.put(config.name(), config.value());
         }
         ConfigCommands.NewTopicConfigs configured = configs.forNewTopic(image, topic.name(), values);
-        if (configured.answer().isFailure()) {
-            throw configured.answer().exception();
+        if (configured.response().isFailure()) {
+            throw configured.response().exception();
         }
         Uuid topicId = newTopicId();
         Map<Integer, List<Integer>> replicas =
@@ -154,7 +155,7 @@ final class TopicCommands {
                 .setErrorCode(Errors.NONE.code())
                 .setErrorMessage(null);
         describe(image, result, values, topic, replicas, isDescribable);
-        return new Made(records, replicas.size(), result);
+        return new Created(records, replicas.size(), result);
     }
 
     private Uuid newTopicId() {
@@ -262,17 +263,17 @@ final class TopicCommands {
 
     /** Removes streams up to one step of segments, and leaves the others to {@link StreamRemovals}. */
     Decision<Map<Uuid, ApiError>> delete(Speculation state, List<Uuid> topicIds) {
-        Map<Uuid, ApiError> answers = new LinkedHashMap<>();
+        Map<Uuid, ApiError> responses = new LinkedHashMap<>();
         List<ApiMessageAndVersion> records = new ArrayList<>();
         long nowMs = inputs.clock().wallMs();
         long budget = inputs.removalStepSegments();
         for (Uuid topicId : topicIds) {
             TopicImage topic = state.image().topics().getTopic(topicId);
             if (topic == null) {
-                answers.put(topicId, new ApiError(Errors.UNKNOWN_TOPIC_ID));
+                responses.put(topicId, new ApiError(Errors.UNKNOWN_TOPIC_ID));
                 continue;
             }
-            if (answers.put(topicId, ApiError.NONE) != null) {
+            if (responses.put(topicId, ApiError.NONE) != null) {
                 continue;
             }
             for (int partition : topic.partitions().keySet()) {
@@ -284,14 +285,16 @@ final class TopicCommands {
                 if (segmentCount <= budget) {
                     budget -= segmentCount;
                     records.add(new RemoveStreamRecord(streamId.getAsLong(), nowMs).versioned());
-                } else if (state.manifests().members().wishedOwner(topicId, partition) != MoveWish.NONE) {
-                    records.add(new MoveWishRecord(new MoveWish(topicId, partition, MoveWish.NONE)).versioned());
+                } else if (state.manifests().members().pendingOwner(topicId, partition) != PendingReassignment.NONE) {
+                    records.add(new PendingReassignmentRecord(
+                                    new PendingReassignment(topicId, partition, PendingReassignment.NONE))
+                            .versioned());
                 }
             }
             records.add(new ApiMessageAndVersion(new RemoveTopicRecord().setTopicId(topicId), (short) 0));
         }
-        return Decision.of(records, answers);
+        return Decision.of(records, responses);
     }
 
-    private record Made(List<ApiMessageAndVersion> records, int partitions, CreatableTopicResult result) {}
+    private record Created(List<ApiMessageAndVersion> records, int partitions, CreatableTopicResult result) {}
 }

@@ -10,8 +10,8 @@ import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.control.Command.Decision;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.OpenWalRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RetireWalRecord;
 import io.freshet.metadata.record.SealWalRecord;
@@ -24,9 +24,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on S3 WALs. A WAL is open, then sealed, then retired, and never goes back. While it is open only the process
- * that its owner's registration names may change it; once sealed, whoever recovers it may trim and retire it. Metadata
- * thread.
+ * Commands on S3 WALs. A WAL only moves forward from open to sealed to retired. Only its owner's registered process may change an open WAL.
+ * Any process that recovers a sealed WAL may trim and retire it. Confined to the metadata thread.
  */
 final class WalCommands {
     private WalCommands() {}
@@ -184,7 +183,7 @@ final class WalCommands {
         return changed(new RetireWalRecord(brokerId, brokerEpoch));
     }
 
-    private static Decision<Boolean> changed(OwnRecord change) {
+    private static Decision<Boolean> changed(FreshetRecord change) {
         return Decision.of(List.of(change.versioned()), true);
     }
 

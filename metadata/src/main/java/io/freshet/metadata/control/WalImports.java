@@ -26,7 +26,7 @@ final class WalImports {
     private WalImports() {}
 
     /** One batch: the WAL, its seal, and that no other lane holds anything of the registration. */
-    static Decision<Boolean> bringIn(Speculation state, int brokerId, long brokerEpoch, WalSeal seal) {
+    static Decision<Boolean> importWal(Speculation state, int brokerId, long brokerEpoch, WalSeal seal) {
         MemberState member = state.manifests().members().member(brokerId);
         if (member == null || member.brokerEpoch() != brokerEpoch || !member.isLapsed()) {
             throw new FreshetException(
@@ -56,13 +56,13 @@ final class WalImports {
         return Decision.of(
                 List.of(
                         new OpenWalRecord(brokerId, seal.brokerEpoch()).versioned(),
-                        new SealWalRecord(withoutGivenUp(state, seal)).versioned(),
+                        new SealWalRecord(withoutDiscarded(state, seal)).versioned(),
                         freed.versioned()),
                 true);
     }
 
-    /** An unclean election may have come while the WAL was copied: nobody is to look into it for those partitions. */
-    private static WalSeal withoutGivenUp(Speculation state, WalSeal seal) {
+    /** An unclean election may have occurred while the WAL was being copied. The affected partitions must not be read from it. */
+    private static WalSeal withoutDiscarded(Speculation state, WalSeal seal) {
         Map<Long, Long> ends = new HashMap<>(seal.streamEnds());
         ends.keySet().removeIf(streamId -> {
             StreamBounds stream = state.manifests().bounds(streamId);

@@ -71,7 +71,7 @@ final class LedStreams {
         return changes;
     }
 
-    /** Begins anew with an image of which nothing is known. */
+    /** Starts over from an image for which no delta is available. */
     Changes onReplaced(MetadataImage image) {
         Changes changes = new Changes();
         streamsByTopic.clear();

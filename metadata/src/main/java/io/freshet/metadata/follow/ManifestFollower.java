@@ -11,7 +11,7 @@ import io.freshet.metadata.ManifestQuery;
 import io.freshet.metadata.ManifestQuery.From;
 import io.freshet.metadata.StateQueries;
 import io.freshet.metadata.state.ClusterState;
-import io.freshet.metadata.state.Holdings;
+import io.freshet.metadata.state.ManifestCoverage;
 import io.freshet.metadata.state.ManifestLoad;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the manifests of the streams that this broker leads, and of no others, in a state that keeps only those: asks the quorum's leader for
- * them page by page when leadership comes, and gives them up some time after it has gone, so that reads which are under way then can
- * end. All of it on the metadata thread, but for {@link #kept}.
+ * Maintains, in a partial state, the manifests of only the streams that this broker leads. Fetches a manifest from the quorum leader page
+ * by page when the broker gains leadership, and discards it some time after leadership is lost, so that reads in progress can finish.
+ * Confined to the metadata thread, except for {@link #kept}.
  */
 public final class ManifestFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestFollower.class);
@@ -40,10 +40,10 @@ public final class ManifestFollower {
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * How a follower asks and forgets.
+     * Settings for fetching and discarding manifests.
      *
-     * @param graceMs for how long a manifest stays after its stream has gone elsewhere
-     * @param segmentsPerPage the most segments in one answer
+     * @param graceMs how long a manifest is retained after its stream has moved to another broker
+     * @param segmentsPerPage the maximum number of segments per response
      */
     public record Settings(long graceMs, int segmentsPerPage) {
         /** Longer than a fetch waits. */
@@ -58,13 +58,13 @@ public final class ManifestFollower {
     }
 
     private final ClusterState state;
-    private final Holdings holdings;
+    private final ManifestCoverage coverage;
     private final LedStreams led;
     private final StateQueries leader;
     private final MetadataThread metadataThread;
     private final Clock clock;
     private final Settings settings;
-    /** Whose next page is to be asked for. */
+    /** The loads whose next page has yet to be requested. */
     private final ArrayDeque<ManifestLoad> queued = new ArrayDeque<>();
 
     private final Map<Long, Long> releaseAtNs = new HashMap<>();
@@ -87,7 +87,7 @@ public final class ManifestFollower {
             Clock clock,
             Settings settings) {
         this.state = state;
-        this.holdings = Objects.requireNonNull(state.holdings(), "the state is not limited to led streams");
+        this.coverage = Objects.requireNonNull(state.coverage(), "the state is not limited to led streams");
         this.led = new LedStreams(brokerId, state.manifests());
         this.leader = leader;
         this.metadataThread = metadataThread;
@@ -104,12 +104,12 @@ public final class ManifestFollower {
     /** The state was replaced by a snapshot, and may have lost all manifests. */
     public void onReplaced(MetadataImage image) {
         LedStreams.Changes changes = led.onReplaced(image);
-        queued.removeIf(load -> !holdings.isLoading(load));
+        queued.removeIf(load -> !coverage.isLoading(load));
         follow(changes);
     }
 
     private void follow(LedStreams.Changes changes) {
-        holdings.release(changes.interrupted());
+        coverage.release(changes.interrupted());
         for (long streamId : changes.begun()) {
             releaseAtNs.remove(streamId);
             begin(streamId);
@@ -119,22 +119,22 @@ public final class ManifestFollower {
             releaseAtNs.put(streamId, nowNs + TimeUnit.MILLISECONDS.toNanos(settings.graceMs()));
             fail(streamId);
         }
-        List<Long> strangers = holdings.takeCreated().stream()
+        List<Long> strangers = coverage.takeCreated().stream()
                 .filter(streamId -> !led.isLed(streamId) && !releaseAtNs.containsKey(streamId))
                 .toList();
-        holdings.release(strangers);
+        coverage.release(strangers);
         settle();
-        ask();
+        request();
     }
 
     private void begin(long streamId) {
-        if (!holdings.isKept(streamId) && !holdings.isLoading(streamId)) {
-            queued.add(holdings.begin(streamId, state.appliedOffset()));
+        if (!coverage.isKept(streamId) && !coverage.isLoading(streamId)) {
+            queued.add(coverage.begin(streamId, state.appliedOffset()));
         }
     }
 
     private void settle() {
-        for (long streamId : holdings.settle(state.appliedOffset())) {
+        for (long streamId : coverage.settle(state.appliedOffset())) {
             List<Waiter> waiting = waiters.remove(streamId);
             if (waiting != null) {
                 waiting.forEach(waiter -> waiter.future.complete(null));
@@ -142,7 +142,7 @@ public final class ManifestFollower {
         }
     }
 
-    /** Now and then: what has failed is asked again, what has gone is given up. */
+    /** Called periodically to retry failed requests and to discard the manifests of streams that have moved away. */
     public void tick() {
         long nowNs = clock.nanoTime();
         List<Long> due = new ArrayList<>();
@@ -153,13 +153,13 @@ public final class ManifestFollower {
         });
         if (!due.isEmpty()) {
             due.forEach(releaseAtNs::remove);
-            holdings.release(due);
+            coverage.release(due);
         }
         expire(nowNs);
         if (led.lacksStreams()) {
             follow(led.onReplaced(state.image()));
         }
-        ask();
+        request();
     }
 
     private void expire(long nowNs) {
@@ -181,7 +181,7 @@ public final class ManifestFollower {
 
     /** Completes when the stream's manifest is whole here; from any thread. */
     public CompletableFuture<Void> kept(long streamId) {
-        if (holdings.isKept(streamId)) {
+        if (coverage.isKept(streamId)) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> whole = new CompletableFuture<>();
@@ -193,7 +193,7 @@ public final class ManifestFollower {
     }
 
     private void await(long streamId, CompletableFuture<Void> whole) {
-        if (holdings.isKept(streamId)) {
+        if (coverage.isKept(streamId)) {
             whole.complete(null);
         } else if (!led.isLed(streamId)) {
             whole.completeExceptionally(notLed(streamId));
@@ -201,7 +201,7 @@ public final class ManifestFollower {
             begin(streamId);
             waiters.computeIfAbsent(streamId, id -> new ArrayList<>())
                     .add(new Waiter(whole, clock.nanoTime() + WAIT_NS));
-            ask();
+            request();
         }
     }
 
@@ -218,29 +218,29 @@ public final class ManifestFollower {
                 "Stream " + streamId + " is not led by this broker; refresh the cluster metadata");
     }
 
-    private void ask() {
+    private void request() {
         if (clock.nanoTime() - notBeforeNs < 0) {
             return;
         }
         while (queries < MAX_QUERIES && !queued.isEmpty()) {
-            List<ManifestLoad> asked = new ArrayList<>();
-            while (asked.size() < STREAMS_PER_QUERY && !queued.isEmpty()) {
+            List<ManifestLoad> requested = new ArrayList<>();
+            while (requested.size() < STREAMS_PER_QUERY && !queued.isEmpty()) {
                 ManifestLoad load = queued.remove();
-                if (holdings.isLoading(load)) {
-                    asked.add(load);
+                if (coverage.isLoading(load)) {
+                    requested.add(load);
                 }
             }
-            if (!asked.isEmpty()) {
-                query(asked);
+            if (!requested.isEmpty()) {
+                query(requested);
             }
         }
     }
 
-    private void query(List<ManifestLoad> asked) {
+    private void query(List<ManifestLoad> requested) {
         queries++;
         long minOffset =
-                asked.stream().mapToLong(ManifestLoad::sinceOffset).max().orElseThrow();
-        List<From> from = asked.stream()
+                requested.stream().mapToLong(ManifestLoad::sinceOffset).max().orElseThrow();
+        List<From> from = requested.stream()
                 .map(load -> new From(load.streamId(), load.nextStart()))
                 .toList();
         leader.readManifests(new ManifestQuery(
@@ -249,24 +249,24 @@ public final class ManifestFollower {
                     queries--;
                     if (error == null) {
                         failures = 0;
-                        answered(asked, pages);
+                        onResponse(requested, pages);
                     } else {
-                        failed(asked, FreshetException.of(error));
+                        failed(requested, FreshetException.of(error));
                     }
                 }));
     }
 
-    private void answered(List<ManifestLoad> asked, ManifestPages answer) {
-        for (int i = 0; i < asked.size(); i++) {
-            ManifestLoad load = asked.get(i);
-            if (!holdings.isLoading(load)) {
-                continue; // it is given up
+    private void onResponse(List<ManifestLoad> requested, ManifestPages response) {
+        for (int i = 0; i < requested.size(); i++) {
+            ManifestLoad load = requested.get(i);
+            if (!coverage.isLoading(load)) {
+                continue; // the load was abandoned
             }
             try {
-                take(load, i, answer);
+                take(load, i, response);
             } catch (FreshetException e) {
                 LOG.error("Requesting the manifest of stream {} again", load.streamId(), e);
-                holdings.release(List.of(load.streamId()));
+                coverage.release(List.of(load.streamId()));
                 begin(load.streamId());
                 continue;
             }
@@ -275,31 +275,31 @@ public final class ManifestFollower {
             }
         }
         settle();
-        ask();
+        request();
     }
 
-    private static void take(ManifestLoad load, int place, ManifestPages answer) {
-        if (place >= answer.pages().size()) {
+    private static void take(ManifestLoad load, int place, ManifestPages response) {
+        if (place >= response.pages().size()) {
             return; // there was no room for it
         }
-        Page page = answer.pages().get(place);
+        Page page = response.pages().get(place);
         if (page.streamId() != load.streamId()) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
                     "Received the manifest of stream " + page.streamId() + " instead of the requested stream "
                             + load.streamId());
         }
-        load.addPage(page.segments(), answer.offset(), page.isLast());
+        load.addPage(page.segments(), response.offset(), page.isLast());
     }
 
-    private void failed(List<ManifestLoad> asked, FreshetException error) {
-        asked.stream().filter(holdings::isLoading).forEach(queued::add);
+    private void failed(List<ManifestLoad> requested, FreshetException error) {
+        requested.stream().filter(coverage::isLoading).forEach(queued::add);
         long pauseMs = BACKOFF.delayMs(++failures);
         notBeforeNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         LOG.warn(
                 "Failed to fetch the manifests of {} streams led by this broker from the quorum leader"
                         + " ({}: {}); retrying in {} ms{}",
-                asked.size(),
+                requested.size(),
                 error.kind(),
                 error.getMessage(),
                 pauseMs,

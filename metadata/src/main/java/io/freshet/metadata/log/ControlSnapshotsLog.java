@@ -15,16 +15,16 @@ import org.apache.kafka.snapshot.RawSnapshotReader;
  * 2 GiB. {@link StoredSnapshotReader} loads the state, and {@link SnapshotResponses} sends it to other nodes. Any thread.
  */
 final class ControlSnapshotsLog extends ForwardedRaftLog {
-    private final RaftGround ground;
+    private final RaftEnvironment environment;
 
-    ControlSnapshotsLog(RaftLog log, RaftGround ground) {
+    ControlSnapshotsLog(RaftLog log, RaftEnvironment environment) {
         super(log);
-        this.ground = ground;
+        this.environment = environment;
     }
 
     @Override
     public Optional<RawSnapshotReader> readSnapshot(OffsetAndEpoch id) {
-        return ground.openSnapshot(id).map(source -> {
+        return environment.openSnapshot(id).map(source -> {
             try (source) {
                 return new Reader(id, SnapshotScan.controlRecords(source));
             }

@@ -11,10 +11,9 @@ import org.apache.kafka.raft.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's log of a quorum with one difference: a flush writes the newest segment's records to the disk and not its two
- * indexes, which would cost two flushes of the device more. Nothing needs them there: this log is always opened as after a
- * crash, and then makes them anew from the records. When a segment was begun, Kafka's own flush does everything. Appends,
- * truncations and flushes are the Raft thread's.
+ * Kafka's Raft log, except that a flush syncs only the records of the active segment. Syncing its two indexes would cost two more device
+ * flushes and is unnecessary, because this log is always opened as if after a crash, which rebuilds them from the records. After a segment
+ * roll, Kafka's full flush is used. Only the Raft thread appends, truncates and flushes.
  */
 final class LeanFlushLog extends ForwardedRaftLog {
     private final File directory;

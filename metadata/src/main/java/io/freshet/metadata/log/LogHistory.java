@@ -4,16 +4,16 @@ package io.freshet.metadata.log;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 /**
- * What a log can prove about others that say they are made of it: our tables, and the mirror. An offset alone proves nothing, since
- * a log that was restored from a backup has other records there. Any thread.
+ * Checks whether the tables and the mirror were really derived from this log. An offset alone proves nothing, because a log that was
+ * restored from a backup has different records at that offset. Thread-safe.
  */
 public interface LogHistory {
     /** Of a log that nothing is older than. */
     LogHistory UNQUESTIONED = new LogHistory() {};
 
     /**
-     * Whether the record at this offset of the log was written in this epoch, or a snapshot says so that ends right behind it. False if
-     * the log begins later.
+     * Whether the record at this offset was written in this epoch, according to the log or to a snapshot that ends directly after the
+     * record. False if the log starts later.
      */
     default boolean has(OffsetAndEpoch record) {
         return true;

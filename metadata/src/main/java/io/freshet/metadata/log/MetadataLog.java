@@ -60,11 +60,11 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return voter(nodeId);
     }
 
-    /** A voter has said that {@code leader}, whose controller listener is there, was elected in {@code epoch}. */
+    /** Called when a voter reports that {@code leader}, given with its controller listener address, was elected in {@code epoch}. */
     default void named(Node leader, int epoch) {}
 
-    /** When a leader last answered this follower, whichever it was, on the monotonic clock; empty if none has since the start. */
-    default OptionalLong leaderHeardAtNs() {
+    /** The monotonic time at which any leader last responded to this follower; empty if none has since startup. */
+    default OptionalLong leaderContactNs() {
         return OptionalLong.empty();
     }
 
@@ -91,10 +91,10 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
     /** This node's id in the quorum. */
     int nodeId();
 
-    /** The end of what is known to be committed (exclusive); empty before a leader has said so. */
+    /** The exclusive end offset of the records known to be committed; empty until a leader has reported it. */
     OptionalLong highWatermark();
 
-    /** The end of what lies in this node's own log (exclusive), committed or not. */
+    /** The exclusive end offset of the local log, including uncommitted records. */
     long endOffset();
 
     /** The size of the newest snapshot's file; 0 if there is none. */
@@ -105,19 +105,20 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
     /** A writer for the state before {@code end}; empty if that snapshot is there already. */
     Optional<SnapshotWriter<ApiMessageAndVersion>> createSnapshot(OffsetAndEpoch end, long lastContainedLogTimeMs);
 
-    /** Gives up leadership of {@code leaderEpoch}, after this node found that it cannot lead. */
+    /** Resigns as the leader of {@code leaderEpoch} after this node has found that it cannot lead. */
     void resign(int leaderEpoch);
 
-    /** The quorum's state, as Kafka's DescribeQuorum answers it; only the leader knows. */
+    /** The quorum state as a Kafka DescribeQuorum response. Only the leader can provide it. */
     CompletableFuture<DescribeQuorumResponseData> describeQuorum();
 
     /**
-     * Answers a peer's Raft request (votes, fetches of log and snapshot, changes of the voter set). The answer may hold
-     * slices of files: write it out at once.
+     * Handles a peer's Raft request (votes, log and snapshot fetches, voter set changes). The response may hold file slices, so it must be
+     * written out immediately.
      *
-     * @param listener on which the peer asks, and is told where the leader is; null for the one that this node uses itself
+     * @param listener the listener that received the request, for which the leader's address is returned; null for the one that this node
+     *     uses
      */
-    CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener);
+    CompletableFuture<ApiMessage> handleRequest(ApiMessage request, short apiVersion, @Nullable String listener);
 
     @Override
     void close();

@@ -28,11 +28,12 @@ public final class PeerRequests implements AutoCloseable {
     }
 
     /**
-     * Starts the thread; connections are made when they are needed.
+     * Starts the thread. Connections are opened on demand.
      *
-     * @param connections makes connections to one listener of other nodes, with TLS and SASL as it asks; closed with this
-     * @param clientId what their logs call this one
-     * @param maxInFlight requests under way on one connection
+     * @param connections creates connections to one listener of other nodes, with the TLS and SASL that it requires; closed with this
+     *     object
+     * @param clientId identifies this client in the logs of other nodes
+     * @param maxInFlight the maximum number of in-flight requests per connection
      */
     public static PeerRequests open(ChannelBuilder connections, String clientId, int maxInFlight, Clock clock) {
         return new PeerRequests(connections, PeerSockets.settings(clientId, maxInFlight, TIMEOUT_MS, true), clock);

@@ -25,8 +25,8 @@ public final class PeerSockets {
     private static final int RECEIVE_BUFFER_BYTES = 102_400;
 
     /**
-     * The kernel repeats an attempt to connect after 1, 3, 7, 15 and 31 s: one that began while the network was cut would find out late that
-     * it is mended, a new one does at once. Kafka's own 10 to 30 s would keep a node away for so long.
+     * The kernel retries a connection attempt after 1, 3, 7, 15 and 31 s, so an attempt that started during a network partition is slow to
+     * detect recovery, whereas a new one succeeds immediately. Kafka's default of 10 to 30 s would keep a node disconnected for that long.
      */
     private static final Growing CONNECT_TIMEOUT = new Growing(2_000, 4_000);
 

@@ -68,8 +68,8 @@ public record RaftLogSettings(
     }
 
     /**
-     * Raft's timeouts. Unless the configuration says how long a voter hears nothing of its leader before it stands for election, that
-     * differs from voter to voter: those that do so at the same moment would split the votes.
+     * The Raft timeouts. Unless it is configured, the time that a voter waits for a silent leader before it starts an election differs per
+     * voter, because simultaneous candidates would split the vote.
      */
     public QuorumConfig quorumConfig() {
         Map<String, String> own = new HashMap<>();

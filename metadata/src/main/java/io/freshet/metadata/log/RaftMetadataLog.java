@@ -56,42 +56,43 @@ public final class RaftMetadataLog implements MetadataLog {
 
     private final RaftLogSettings settings;
     private final ClockTime time;
-    private final HearingChannel channel;
-    private final NamedLeaderChannel named;
+    private final LeaderContactChannel channel;
+    private final LeaderHintChannel named;
     private final Metrics metrics = new Metrics();
-    private final RaftGround ground;
+    private final RaftEnvironment environment;
     private final TransferRetainingLog raftLog;
     private final LogHistory history;
     private final SnapshotResponses snapshots;
     private final BrokerFetchFilter brokerFetches = new BrokerFetchFilter();
     private final KafkaRaftClient<ApiMessageAndVersion> client;
     private volatile FaultSink faultSink = fault -> {};
-    private final Set<CompletableFuture<ApiMessage>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<ApiMessage>> pending = ConcurrentHashMap.newKeySet();
     private boolean isClosed;
     private volatile boolean hasStopped;
 
     /** Opens the log of {@code settings.directory()}, which must be formatted; {@code channel} is closed with the log. */
     public RaftMetadataLog(RaftLogSettings settings, Clock clock, NetworkChannel channel) {
-        this(settings, clock, channel, new ThreadedGround(settings.directory()));
+        this(settings, clock, channel, new ThreadedRaftEnvironment(settings.directory()));
     }
 
     /** The same on another ground. */
-    public RaftMetadataLog(RaftLogSettings settings, Clock clock, NetworkChannel channel, RaftGround ground) {
+    public RaftMetadataLog(RaftLogSettings settings, Clock clock, NetworkChannel channel, RaftEnvironment environment) {
         this.settings = settings;
         this.time = new ClockTime(clock);
-        this.channel = new HearingChannel(channel, clock);
-        this.ground = ground;
+        this.channel = new LeaderContactChannel(channel, clock);
+        this.environment = environment;
         LogContext context =
                 new LogContext("[metadata node=" + settings.nodeId().orElse(-1) + "] ");
         this.raftLog = new TransferRetainingLog(
-                new RereadingLog(new ControlSnapshotsLog(ground.open(settings, time), ground), this::readAgainFrom),
+                new RereadingLog(
+                        new ControlSnapshotsLog(environment.open(settings, time), environment), this::readAgainFrom),
                 clock);
-        this.history = new StoredHistory(raftLog, ground);
-        this.snapshots = new SnapshotResponses(ground, raftLog);
-        this.named = new NamedLeaderChannel(this.channel);
+        this.history = new StoredHistory(raftLog, environment);
+        this.snapshots = new SnapshotResponses(environment, raftLog);
+        this.named = new LeaderHintChannel(this.channel);
         NetworkChannel steady =
                 new VoterChangeChannel(named, settings.ownEndpoints(channel.listenerName()), this::isVoter);
-        this.client = ground.client(new RaftGround.ClientParts(settings, steady, raftLog, time, context));
+        this.client = environment.client(new RaftEnvironment.ClientParts(settings, steady, raftLog, time, context));
     }
 
     /** Whether the last voters in the log have the node of this id. Raft's thread, or before it runs. */
@@ -106,20 +107,24 @@ public final class RaftMetadataLog implements MetadataLog {
     @Override
     public void start(Listener listener) {
         faultSink = listener::onFault;
-        client.register(new Relay(listener, ground));
-        client.initialize(Map.of(), new SettledVotes(ground.votes(), nodeId(), this::isVoter), metrics, ignored -> {});
-        ground.start(this::onFault);
+        client.register(new Relay(listener, environment));
+        client.initialize(
+                Map.of(),
+                new SanitizedElectionState(environment.votes(), nodeId(), this::isVoter),
+                metrics,
+                ignored -> {});
+        environment.start(this::onFault);
     }
 
     private RuntimeException onFault(String message, Throwable fault) {
         if (fault instanceof ClusterAuthorizationException) {
-            FreshetException refused = new FreshetException(
+            FreshetException rejected = new FreshetException(
                     ErrorKind.DENIED,
                     "The controllers denied this node access: its principal is not authorized for"
                             + " CLUSTER_ACTION. Add the principal to super.users on every controller, and restart this node",
                     fault);
-            faultSink.accept(refused);
-            return refused;
+            faultSink.accept(rejected);
+            return rejected;
         }
         LOG.error("The metadata log stopped: {}; restart this node", message, fault);
         faultSink.accept(fault);
@@ -167,7 +172,10 @@ public final class RaftMetadataLog implements MetadataLog {
         return client.voterNode(voterId, channel.listenerName());
     }
 
-    /** A node that follows learns the voter set from the log, and lacks it until then; the leader's answers say where it is all the same. */
+    /**
+     * A follower does not know the voter set until it has read it from the log, but the leader's responses still provide the leader's
+     * address.
+     */
     @Override
     public Optional<Node> place(int nodeId) {
         return voter(nodeId).or(() -> channel.place(nodeId));
@@ -189,8 +197,8 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     @Override
-    public OptionalLong leaderHeardAtNs() {
-        return channel.leaderHeardAtNs();
+    public OptionalLong leaderContactNs() {
+        return channel.leaderContactNs();
     }
 
     @Override
@@ -203,7 +211,7 @@ public final class RaftMetadataLog implements MetadataLog {
         return channel.snapshotChunksFetched();
     }
 
-    /** The client tells the number of voters by a metric only. */
+    /** The client exposes the number of voters only as a metric. */
     @Override
     public boolean hasOtherVoters() {
         KafkaMetric voters = metrics.metric(metrics.metricName("number-of-voters", RAFT_METRICS));
@@ -239,13 +247,13 @@ public final class RaftMetadataLog implements MetadataLog {
     @Override
     public Optional<SnapshotWriter<ApiMessageAndVersion>> createSnapshot(
             OffsetAndEpoch end, long lastContainedLogTimeMs) {
-        return client.createSnapshot(end, lastContainedLogTimeMs).map(ground::steady);
+        return client.createSnapshot(end, lastContainedLogTimeMs).map(environment::steady);
     }
 
     @Override
     public long snapshotBytes() {
         return client.latestSnapshotId()
-                .flatMap(ground::openSnapshot)
+                .flatMap(environment::openSnapshot)
                 .map(source -> {
                     try (source) {
                         return source.sizeBytes();
@@ -280,12 +288,13 @@ public final class RaftMetadataLog implements MetadataLog {
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
                         .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
                         .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
-        return answer(request, ApiKeys.DESCRIBE_QUORUM.latestVersion(), null)
+        return handleRequest(request, ApiKeys.DESCRIBE_QUORUM.latestVersion(), null)
                 .thenApply(response -> (DescribeQuorumResponseData) response);
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
+    public CompletableFuture<ApiMessage> handleRequest(
+            ApiMessage request, short apiVersion, @Nullable String listener) {
         if (request instanceof FetchSnapshotRequestData fetch) {
             return snapshots.respond(fetch, fromStart -> handle(fromStart, apiVersion, listener));
         }
@@ -311,14 +320,14 @@ public final class RaftMetadataLog implements MetadataLog {
                 apiVersion,
                 request,
                 time.milliseconds());
-        CompletableFuture<ApiMessage> answer =
+        CompletableFuture<ApiMessage> response =
                 client.handle(inbound).thenApply(RaftResponse::data).toCompletableFuture();
-        unanswered.add(answer);
+        pending.add(response);
         if (hasStopped) {
-            answer.completeExceptionally(closed());
+            response.completeExceptionally(closed());
         }
-        answer.whenComplete((data, error) -> unanswered.remove(answer));
-        return answer;
+        response.whenComplete((data, error) -> pending.remove(response));
+        return response;
     }
 
     @Override
@@ -327,11 +336,11 @@ public final class RaftMetadataLog implements MetadataLog {
             return;
         }
         isClosed = true;
-        ground.stopTimers();
-        quietly("raft client", ground::stopClient);
-        quietly("scheduler", ground::stopScheduler);
+        environment.stopTimers();
+        quietly("raft client", environment::stopClient);
+        quietly("scheduler", environment::stopScheduler);
         hasStopped = true;
-        unanswered.forEach(answer -> answer.completeExceptionally(closed()));
+        pending.forEach(response -> response.completeExceptionally(closed()));
         quietly("channel", channel::close);
         quietly("log", raftLog::close);
         quietly("metrics", metrics::close);
@@ -361,7 +370,8 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     /** Kafka's listener in our port's words. */
-    private record Relay(Listener listener, RaftGround ground) implements RaftClient.Listener<ApiMessageAndVersion> {
+    private record Relay(Listener listener, RaftEnvironment environment)
+            implements RaftClient.Listener<ApiMessageAndVersion> {
         @Override
         public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
             listener.onCommit(reader);
@@ -384,7 +394,7 @@ public final class RaftMetadataLog implements MetadataLog {
                 return new StoredSnapshotReader(
                         id,
                         control.lastContainedLogTimestamp(),
-                        ground.openSnapshot(id).orElseThrow());
+                        environment.openSnapshot(id).orElseThrow());
             }
         }
 

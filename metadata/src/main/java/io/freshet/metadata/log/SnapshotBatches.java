@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.log;
 
-import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.FreshetRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +12,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 public final class SnapshotBatches implements Consumer<ApiMessageAndVersion> {
     private static final int MAX_RECORDS = 64;
 
-    /** Of our own records, since Kafka's are small. A larger record is a batch by itself. */
+    /** Counts only Freshet's records, because Kafka's are small. A larger record gets its own batch. */
     private static final int MAX_BYTES = 2 << 20;
 
     private final Consumer<List<ApiMessageAndVersion>> sink;
@@ -26,7 +26,7 @@ public final class SnapshotBatches implements Consumer<ApiMessageAndVersion> {
 
     @Override
     public void accept(ApiMessageAndVersion entry) {
-        int sizeBytes = entry.message() instanceof OwnRecord own ? own.size(cache, entry.version()) : 0;
+        int sizeBytes = entry.message() instanceof FreshetRecord own ? own.size(cache, entry.version()) : 0;
         if (batchBytes + sizeBytes > MAX_BYTES) {
             flush();
         }

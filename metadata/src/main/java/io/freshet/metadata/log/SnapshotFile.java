@@ -21,7 +21,7 @@ import org.apache.kafka.snapshot.RecordsSnapshotReader;
 import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 import org.apache.kafka.snapshot.Snapshots;
 
-/** A snapshot of the Raft log written while nobody has the log open. Used by one thread. */
+/** A snapshot of the Raft log that is written while the log is not open. Used by one thread. */
 public final class SnapshotFile implements AutoCloseable {
     private final RecordsSnapshotWriter<ApiMessageAndVersion> writer;
 

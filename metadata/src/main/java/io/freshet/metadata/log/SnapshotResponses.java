@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * bytes, from any position. Safe for use by many threads.
  */
 final class SnapshotResponses {
-    private final RaftGround ground;
+    private final RaftEnvironment environment;
     private final TransferRetainingLog log;
 
     /** Of the snapshot that a broker-only node requested last. */
@@ -30,8 +30,8 @@ final class SnapshotResponses {
 
     private record BrokerPart(OffsetAndEpoch id, SnapshotPart part) {}
 
-    SnapshotResponses(RaftGround ground, TransferRetainingLog log) {
-        this.ground = ground;
+    SnapshotResponses(RaftEnvironment environment, TransferRetainingLog log) {
+        this.environment = environment;
         this.log = log;
     }
 
@@ -55,7 +55,7 @@ final class SnapshotResponses {
                 .position();
         OffsetAndEpoch id = new OffsetAndEpoch(
                 response.snapshotId().endOffset(), response.snapshotId().epoch());
-        Optional<SnapshotSource> opened = ground.openSnapshot(id);
+        Optional<SnapshotSource> opened = environment.openSnapshot(id);
         if (opened.isEmpty()) {
             fail(response, Errors.SNAPSHOT_NOT_FOUND);
             return;

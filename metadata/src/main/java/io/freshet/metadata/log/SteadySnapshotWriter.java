@@ -14,8 +14,8 @@ import org.apache.kafka.snapshot.SnapshotWriter;
 import org.apache.kafka.snapshot.Snapshots;
 
 /**
- * Writes a snapshot to the disk piece by piece, not all of it when it is complete: then no flush of the log, which commits
- * wait for, has to wait for hundreds of MiB. Used by one thread.
+ * Flushes a snapshot to disk incrementally, so that a log flush, which commits wait for, never has to wait for hundreds of MiB. Used by one
+ * thread.
  */
 final class SteadySnapshotWriter<T> implements SnapshotWriter<T> {
     private static final long FLUSH_BYTES = 4L << 20;
@@ -29,7 +29,7 @@ final class SteadySnapshotWriter<T> implements SnapshotWriter<T> {
         this.file = file;
     }
 
-    /** Takes over {@code writer}, whose unfinished file lies in {@code directory}. */
+    /** Takes ownership of {@code writer}, whose incomplete file is in {@code directory}. */
     static <T> SnapshotWriter<T> of(SnapshotWriter<T> writer, Path directory) {
         Path complete = Snapshots.snapshotPath(directory, writer.snapshotId());
         String begin = complete.getFileName().toString().replace(".checkpoint", "");

@@ -6,7 +6,7 @@ import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 /** The history of Kafka's log, by the epochs that it keeps for each range of its offsets, and by the names of its snapshots. */
-record StoredHistory(RaftLog log, RaftGround ground) implements LogHistory {
+record StoredHistory(RaftLog log, RaftEnvironment environment) implements LogHistory {
     @Override
     public boolean has(OffsetAndEpoch record) {
         long end = record.offset() + 1;
@@ -25,7 +25,7 @@ record StoredHistory(RaftLog log, RaftGround ground) implements LogHistory {
         return epoch == 0 ? 0 : log.endOffsetForEpoch(epoch - 1).offset();
     }
 
-    /** Epochs of what lies before the oldest snapshot are forgotten, but none was greater than the snapshot's. */
+    /** The epochs of records before the oldest snapshot are unknown, but none exceeds the snapshot's epoch. */
     @Override
     public boolean contradicts(OffsetAndEpoch record) {
         Optional<OffsetAndEpoch> oldest = log.earliestSnapshotId().filter(id -> record.offset() < id.offset());
@@ -35,7 +35,8 @@ record StoredHistory(RaftLog log, RaftGround ground) implements LogHistory {
     /** A restored snapshot goes on with the log's records behind the rows. */
     @Override
     public boolean endsWithRows(OffsetAndEpoch snapshotId) {
-        return ground.openSnapshot(snapshotId)
+        return environment
+                .openSnapshot(snapshotId)
                 .flatMap(source -> {
                     try (source) {
                         return SnapshotScan.lastRows(source);

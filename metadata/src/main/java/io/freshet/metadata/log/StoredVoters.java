@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.snapshot.SnapshotPath;
 import org.apache.kafka.snapshot.Snapshots;
 
-/** The voter set that lies in a metadata log's files, read while nobody has the log open. Blocks on the disk. */
+/** Reads the voter set from the files of a metadata log that is not open. Blocks on disk I/O. */
 public final class StoredVoters {
     private StoredVoters() {}
 

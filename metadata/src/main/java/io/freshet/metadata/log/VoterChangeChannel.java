@@ -16,12 +16,13 @@ import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 
 /**
- * A channel on which Raft's client survives changes of the voters. Without it Kafka's client (4.4.0) stops in two cases.
+ * A channel that lets the Raft client survive voter set changes. Without it, Kafka's client (4.4.0) stops in two cases.
  *
  * <ul>
- *   <li>A leader that has lost its vote says to the others that it leads no more, but not where it is. One that has not heard of its epoch yet, and
- *       knows the new voters, cannot place it. The request has a field for the place, which is filled here.
- *   <li>A voter answers that it has heard of the new leader when it has just lost its vote. Such an answer counts as an unavailable node's.
+ *   <li>A leader that was removed from the voter set announces its resignation without its address. A node that knows the new voter set but
+ *       not yet the leader's epoch cannot resolve the address. This channel fills in the request's address field.
+ *   <li>A node acknowledges the new leader just after it was removed from the voter set. This channel treats the response as if the node
+ *       were unavailable.
  * </ul>
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
@@ -64,14 +65,14 @@ final class VoterChangeChannel implements NetworkChannel {
         return place;
     }
 
-    private RaftResponse.Inbound received(RaftResponse.Inbound answer) {
-        ApiMessage data = answer.data();
+    private RaftResponse.Inbound received(RaftResponse.Inbound response) {
+        ApiMessage data = response.data();
         return data instanceof BeginQuorumEpochResponseData heard
                 ? new RaftResponse.Inbound(
-                        answer.correlationId(),
-                        new Acknowledgement(heard, answer.source().id()),
-                        answer.source())
-                : answer;
+                        response.correlationId(),
+                        new Acknowledgement(heard, response.source().id()),
+                        response.source())
+                : response;
     }
 
     /** Its error is read on Raft's thread, just before the voter would be looked up. */

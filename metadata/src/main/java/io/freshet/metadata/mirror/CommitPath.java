@@ -36,8 +36,8 @@ public interface CommitPath {
     CompletableFuture<Void> flush();
 
     /**
-     * Completes when it is sure that no other process had taken the log's place shortly before; fails with UNAVAILABLE if that cannot
-     * be found out. A path that nobody else can take completes at once. From any thread.
+     * Completes once it is confirmed that no other process had taken over the log shortly before the call. Fails with UNAVAILABLE if this
+     * cannot be determined. Completes immediately for a path that cannot be taken over. May be called from any thread.
      */
     default CompletableFuture<Void> owned() {
         return CompletableFuture.completedFuture(null);

@@ -17,9 +17,9 @@ import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Which processes of this directory may have written to the mirror: the last one that certainly could, and the one before.
- * Each start draws a new id before its first write, so a copy of the directory, or one that was restored elsewhere, does not
- * find its own id in the mirror's last piece. The file {@code metadata-mirror.writers} holds one id a line, newest first.
+ * Which processes of this directory may have written to the mirror: the last one that certainly could, and the one before. Each start
+ * generates a new id before its first write, so a copy of the directory, or one that was restored elsewhere, does not find its own id in
+ * the last mirror segment. The file {@code metadata-mirror.writers} holds one id per line, newest first.
  */
 record Incarnations(Uuid current, Optional<Uuid> previous) {
     static final String FILE = "metadata-mirror.writers";

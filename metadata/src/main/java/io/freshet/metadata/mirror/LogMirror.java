@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The synchronous mirror, for a quorum of one. Writes committed batches into the bucket, one piece at a time, each with all that was committed while the one before was
- * under way; nothing while nothing is committed. Batches take effect only when they are in the
- * bucket, so no answer, listener, local read or snapshot ever shows a record that a restored node would not have.
+ * The synchronous mirror of a single-voter quorum. Writes committed batches to the bucket, one mirror segment at a time. Each segment holds
+ * everything that was committed while the previous one was in flight; an idle log writes nothing. Batches take effect only once they are in
+ * the bucket, so no response, listener, local read or snapshot exposes a record that a restored node would lack.
  *
- * <p>Pieces follow one another without a hole, so the name of the next one is known, and whoever creates it first owns the
- * log: another writer's piece there ends this node. All fields belong to the metadata thread.
+ * <p>Segments are contiguous, so the next key is known, and the first process to create it owns the log. This node stops if it finds
+ * another writer's segment there. All fields are confined to the metadata thread.
  */
 public final class LogMirror implements CommitPath {
     private static final Logger LOG = LoggerFactory.getLogger(LogMirror.class);
@@ -41,26 +41,26 @@ public final class LogMirror implements CommitPath {
     /** A large snapshot is replaced less often, so that each mirror segment causes at most this many bytes of snapshots. */
     private static final long SNAPSHOT_BYTES_PER_SEGMENT = 64 << 10;
 
-    private static final int MAX_PIECE_BYTES = 8 << 20;
+    private static final int MAX_SEGMENT_BYTES = 8 << 20;
 
     private final MirrorSettings settings;
     private final MirrorSession session;
     private final MirrorHost host;
     private final long logEndAtStart;
 
-    private final MirrorShelf shelf;
+    private final MirrorInventory inventory;
     private final Deque<Step> steps = new ArrayDeque<>();
     private final Deque<Batch<ApiMessageAndVersion>> waiting = new ArrayDeque<>();
     private final List<Flush> flushes = new ArrayList<>();
 
     private final Clock clock;
-    private final Ownership ownership;
-    private final Counter pieces;
+    private final MirrorOwnership ownership;
+    private final Counter segments;
     private long putAtNs;
     private volatile long durableEnd;
     private long committedEnd;
     private @Nullable ObjectWrite inFlight;
-    private List<Batch<ApiMessageAndVersion>> inPiece = List.of();
+    private List<Batch<ApiMessageAndVersion>> inSegment = List.of();
     private @Nullable Cancellable stallTimer;
     private boolean isStalled;
     private boolean isBehindState;
@@ -79,14 +79,14 @@ public final class LogMirror implements CommitPath {
         this.host = host;
         this.logEndAtStart = log.endOffset();
 
-        this.shelf = new MirrorShelf(session.store(), session.clusterId(), session.position());
+        this.inventory = new MirrorInventory(session.store(), session.clusterId(), session.position());
         this.clock = clock;
-        this.ownership = new Ownership(clock, settings.stallAfterMs(), this::look);
+        this.ownership = new MirrorOwnership(clock, settings.stallAfterMs(), this::check);
         this.durableEnd = session.position().endOffset();
         this.committedEnd = durableEnd;
         session.requireLogUpTo(logEndAtStart);
         session.requireHistory(log);
-        this.pieces = registry.counter("freshet.metadata.mirror.pieces");
+        this.segments = registry.counter("freshet.metadata.mirror.pieces");
         Gauge.builder("freshet.metadata.mirror.offset", this, mirror -> mirror.durableEnd)
                 .register(registry);
     }
@@ -148,29 +148,29 @@ public final class LogMirror implements CommitPath {
             waiting.removeFirst();
         }
         if (!waiting.isEmpty()) {
-            put(nextPiece());
+            put(nextSegment());
         }
     }
 
-    private ObjectWrite nextPiece() {
+    private ObjectWrite nextSegment() {
         List<ByteBuffer> runs = new ArrayList<>();
         List<Batch<ApiMessageAndVersion>> taken = new ArrayList<>();
         Batch<ApiMessageAndVersion> last = waiting.getFirst();
-        for (int bytes = 0; bytes < MAX_PIECE_BYTES && !waiting.isEmpty(); ) {
+        for (int bytes = 0; bytes < MAX_SEGMENT_BYTES && !waiting.isEmpty(); ) {
             last = waiting.removeFirst();
             taken.add(last);
 
             bytes += last.sizeInBytes();
             runs.add(MirrorRecords.of(last).encode());
         }
-        inPiece = taken;
-        return piece(Kind.RECORDS, last.lastOffset() + 1, last.epoch(), last.appendTimestamp(), runs);
+        inSegment = taken;
+        return segment(Kind.RECORDS, last.lastOffset() + 1, last.epoch(), last.appendTimestamp(), runs);
     }
 
-    private ObjectWrite piece(Kind kind, long end, int epoch, long timestampMs, List<ByteBuffer> runs) {
+    private ObjectWrite segment(Kind kind, long end, int epoch, long timestampMs, List<ByteBuffer> runs) {
         Header header =
-                new Header(kind, durableEnd, end, epoch, timestampMs, session.writer(), shelf.snapshotBelow(end));
-        return write(MirrorKeys.piece(session.clusterId(), durableEnd), header, runs);
+                new Header(kind, durableEnd, end, epoch, timestampMs, session.writer(), inventory.snapshotBelow(end));
+        return write(MirrorKeys.segment(session.clusterId(), durableEnd), header, runs);
     }
 
     private ObjectWrite write(String key, Header header, List<ByteBuffer> runs) {
@@ -178,30 +178,30 @@ public final class LogMirror implements CommitPath {
                 session.store(), settings.scheduler(), settings.maxRetryMs(), () -> isClosed, key, header, runs);
     }
 
-    private void put(ObjectWrite piece) {
-        inFlight = piece;
+    private void put(ObjectWrite segment) {
+        inFlight = segment;
         putAtNs = clock.nanoTime();
         stallTimer = settings.scheduler()
-                .schedule(settings.stallAfterMs(), () -> host.onMetadataThread(() -> stallAt(piece)));
-        piece.start().whenComplete((found, error) -> host.onMetadataThread(() -> onPut(piece, found, error)));
+                .schedule(settings.stallAfterMs(), () -> host.onMetadataThread(() -> stallAt(segment)));
+        segment.start().whenComplete((found, error) -> host.onMetadataThread(() -> onPut(segment, found, error)));
     }
 
-    private void stallAt(ObjectWrite piece) {
-        if (piece != inFlight || isClosed) {
+    private void stallAt(ObjectWrite segment) {
+        if (segment != inFlight || isClosed) {
             return;
         }
-        String what = "The metadata mirror in " + session.store().describe() + " has not accepted " + piece.key()
-                + " for " + settings.stallAfterMs() + " ms (" + piece.lastError() + ")";
+        String what = "The metadata mirror in " + session.store().describe() + " has not accepted " + segment.key()
+                + " for " + settings.stallAfterMs() + " ms (" + segment.lastError() + ")";
         LOG.warn("{}; still retrying, and rejecting commands in the meantime", what);
         isStalled = true;
         FreshetException reason = new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 what + "; metadata cannot be changed until the object store is available again. Retry later");
         host.stalled(reason);
-        ownership.unsaid(reason);
+        ownership.confirmationFailed(reason);
     }
 
-    private void onPut(ObjectWrite piece, @Nullable Header found, @Nullable Throwable error) {
+    private void onPut(ObjectWrite segment, @Nullable Header found, @Nullable Throwable error) {
         if (isClosed) {
             return;
         }
@@ -212,11 +212,11 @@ public final class LogMirror implements CommitPath {
         if (error != null || found == null) {
             end(FreshetException.of(error == null ? new IllegalStateException("No header") : error));
         } else if (found.writer().equals(session.writer())) {
-            onDurable(piece, found);
+            onDurable(segment, found);
         } else if (isOwnPast(found)) {
-            requeue(piece, found);
+            requeue(segment, found);
         } else {
-            end(takenOver(piece.key(), found));
+            end(takenOver(segment.key(), found));
         }
     }
 
@@ -231,19 +231,20 @@ public final class LogMirror implements CommitPath {
         return ownership.isSure() ? CompletableFuture.completedFuture(null) : checked;
     }
 
-    /** Whoever takes the mirror over puts an object where this node would write next. */
-    private void look() {
+    /** A process that takes over the mirror creates an object under the key that this node would write next. */
+    private void check() {
         if (inFlight != null) {
-            return; // its answer says as much
+            return; // the in-flight write also checks ownership
         }
-        String key = MirrorKeys.piece(session.clusterId(), durableEnd);
-        long askedAtNs = clock.nanoTime();
+        String key = MirrorKeys.segment(session.clusterId(), durableEnd);
+        long requestedAtNs = clock.nanoTime();
         session.store()
                 .read(key)
-                .whenComplete((bytes, error) -> host.onMetadataThread(() -> onLooked(key, askedAtNs, bytes, error)));
+                .whenComplete(
+                        (bytes, error) -> host.onMetadataThread(() -> onLooked(key, requestedAtNs, bytes, error)));
     }
 
-    private void onLooked(String key, long askedAtNs, byte @Nullable [] bytes, @Nullable Throwable error) {
+    private void onLooked(String key, long requestedAtNs, byte @Nullable [] bytes, @Nullable Throwable error) {
         if (isClosed) {
             return;
         }
@@ -251,9 +252,9 @@ public final class LogMirror implements CommitPath {
             FreshetException reason =
                     FreshetException.of(error == null ? new IllegalStateException("No bytes") : error);
             if (reason.kind() == ErrorKind.MISSING) {
-                ownership.said(askedAtNs);
+                ownership.confirmed(requestedAtNs);
             } else {
-                ownership.unsaid(new FreshetException(
+                ownership.confirmationFailed(new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         "Cannot determine whether another node has taken over the metadata mirror in "
                                 + session.store().describe() + ": " + reason.getMessage(),
@@ -264,14 +265,14 @@ public final class LogMirror implements CommitPath {
         try {
             Header found = MirrorObject.decodeHeader(key, bytes);
             if (found.writer().equals(session.writer())) {
-                ownership.said(askedAtNs);
+                ownership.confirmed(requestedAtNs);
             } else if (isOwnPast(found)) {
                 if (inFlight == null && found.baseOffset() == durableEnd) {
-                    shelf.add(found);
+                    inventory.add(found);
                     durableEnd = found.endOffset();
                     runSteps();
                 }
-                look(); // behind it
+                check(); // behind it
             } else {
                 end(takenOver(key, found));
             }
@@ -280,17 +281,17 @@ public final class LogMirror implements CommitPath {
         }
     }
 
-    private void onDurable(ObjectWrite piece, Header header) {
-        shelf.add(header);
+    private void onDurable(ObjectWrite segment, Header header) {
+        inventory.add(header);
         durableEnd = header.endOffset();
-        pieces.increment();
-        inPiece = List.of();
+        segments.increment();
+        inSegment = List.of();
         if (isStalled) {
             isStalled = false;
-            LOG.info("Wrote {} to the metadata mirror; commands are accepted again", piece.key());
+            LOG.info("Wrote {} to the metadata mirror; commands are accepted again", segment.key());
             host.resumed();
         }
-        ownership.said(putAtNs);
+        ownership.confirmed(putAtNs);
         runSteps();
         flushes.removeIf(flush -> flush.complete(durableEnd));
         pump();
@@ -301,18 +302,18 @@ public final class LogMirror implements CommitPath {
         return session.predecessor().filter(found.writer()::equals).isPresent() && found.endOffset() <= logEndAtStart;
     }
 
-    /** Writes on behind the late piece: what it lacks of the refused one. */
-    private void requeue(ObjectWrite piece, Header found) {
+    /** Continues after the delayed segment, with the records of the rejected segment that it does not contain. */
+    private void requeue(ObjectWrite segment, Header found) {
         LOG.info(
                 "Metadata mirror segment {} is a delayed write from the previous process that used this directory",
-                piece.key());
-        shelf.add(found);
+                segment.key());
+        inventory.add(found);
         durableEnd = found.endOffset();
-        for (int i = inPiece.size() - 1; i >= 0; i--) {
-            waiting.addFirst(inPiece.get(i));
+        for (int i = inSegment.size() - 1; i >= 0; i--) {
+            waiting.addFirst(inSegment.get(i));
         }
-        inPiece = List.of();
-        isBehindState |= piece.header().kind() == Kind.GAP && piece.header().endOffset() > durableEnd;
+        inSegment = List.of();
+        isBehindState |= segment.header().kind() == Kind.GAP && segment.header().endOffset() > durableEnd;
         runSteps();
         pump();
     }
@@ -353,10 +354,10 @@ public final class LogMirror implements CommitPath {
         if (isClosed) {
             return;
         }
-        shelf.offer(snapshot.ref());
+        inventory.offer(snapshot.ref());
         Header header = snapshot.header();
         if (header.endOffset() > durableEnd) {
-            put(piece(Kind.GAP, header.endOffset(), header.epoch(), header.timestampMs(), List.of()));
+            put(segment(Kind.GAP, header.endOffset(), header.epoch(), header.timestampMs(), List.of()));
         } else {
             pump();
         }
@@ -378,17 +379,17 @@ public final class LogMirror implements CommitPath {
 
     @Override
     public boolean wantsSnapshot() {
-        long dueSegments = Math.max(settings.piecesPerSnapshot(), snapshotBytes / SNAPSHOT_BYTES_PER_SEGMENT);
-        return shelf.pieces() >= dueSegments && !shelf.isSnapshotPending();
+        long dueSegments = Math.max(settings.segmentsPerSnapshot(), snapshotBytes / SNAPSHOT_BYTES_PER_SEGMENT);
+        return inventory.segments() >= dueSegments && !inventory.isSnapshotPending();
     }
 
     @Override
     public void writeSnapshot(FrozenState state) {
         LastObject last = new SnapshotUpload(settings, state, session.writer()).writeParts();
         host.onMetadataThread(() -> {
-            if (!shelf.isSnapshotPending() && !isClosed) {
-                shelf.expectSnapshot();
-                put(last, () -> shelf.offer(last.ref()));
+            if (!inventory.isSnapshotPending() && !isClosed) {
+                inventory.expectSnapshot();
+                put(last, () -> inventory.offer(last.ref()));
             }
         });
     }
@@ -424,7 +425,7 @@ public final class LogMirror implements CommitPath {
         if (stallTimer != null) {
             stallTimer.cancel();
         }
-        ownership.unsaid(stopped());
+        ownership.confirmationFailed(stopped());
         flushes.forEach(flush -> flush.done.completeExceptionally(stopped()));
         flushes.clear();
     }

@@ -91,10 +91,10 @@ final class MirrorCompaction {
     }
 
     private boolean isSnapshotDue(@Nullable Written newest) {
-        return segmentCount >= settings.piecesPerSnapshot()
+        return segmentCount >= settings.segmentsPerSnapshot()
                 && (newest == null
                         || segmentBytes >= newest.sizeBytes() / 4
-                        || segmentCount >= (long) MAX_SEGMENTS_FACTOR * settings.piecesPerSnapshot());
+                        || segmentCount >= (long) MAX_SEGMENTS_FACTOR * settings.segmentsPerSnapshot());
     }
 
     /** Writes the applied state, which is at {@code stateEnd}, unless a snapshot is in progress. Completes when either is done. */

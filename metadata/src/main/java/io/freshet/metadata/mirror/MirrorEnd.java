@@ -13,7 +13,7 @@ import java.util.List;
 public record MirrorEnd(long offset, List<Voter> voters) {
     /** Blocks on the store. */
     public static MirrorEnd read(MirrorStore store, String clusterId) {
-        long offset = MirrorReading.position(store, clusterId).endOffset();
+        long offset = MirrorReader.position(store, clusterId).endOffset();
         String voters = store.await("reading the voters", MirrorVoters.read(store, clusterId));
         return new MirrorEnd(offset, voters.isEmpty() ? List.of() : Voter.parseAddresses(voters));
     }

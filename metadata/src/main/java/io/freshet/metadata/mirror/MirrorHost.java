@@ -23,10 +23,10 @@ public interface MirrorHost {
     /** The state as it is now. Close it. */
     FrozenState freeze();
 
-    /** The bucket has not answered for some time: refuse commands with {@code reason}. */
+    /** The bucket has not responded for some time, so commands must be rejected with {@code reason}. */
     void stalled(FreshetException reason);
 
-    /** The bucket answers again. */
+    /** The bucket is responding again. */
     void resumed();
 
     /** The mirror has got another owner, or is damaged: the node must end. */

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.apache.kafka.common.Uuid;
 
-/** Names of the mirror's objects. Ascending keys of pieces are ascending offsets. */
+/** The keys of the mirror's objects. Segment keys sort in offset order. */
 public final class MirrorKeys {
     /** Everything of the mirror is under this prefix. */
     public static final String PREFIX = "meta/";
@@ -19,22 +19,22 @@ public final class MirrorKeys {
     private MirrorKeys() {}
 
     /** The cluster id itself if it can stand in a key beside {@link #CLUSTER}, else its bytes in hexadecimal digits. */
-    static String folder(String clusterId) {
+    static String prefix(String clusterId) {
         return clusterId.matches("[A-Za-z0-9_-]{1,64}") && !clusterId.equals("cluster")
                 ? clusterId
                 : "x." + HexFormat.of().formatHex(clusterId.getBytes(StandardCharsets.UTF_8));
     }
 
     static String logPrefix(String clusterId) {
-        return PREFIX + folder(clusterId) + "/log/";
+        return PREFIX + prefix(clusterId) + "/log/";
     }
 
     static String snapshotPrefix(String clusterId) {
-        return PREFIX + folder(clusterId) + "/snapshot/";
+        return PREFIX + prefix(clusterId) + "/snapshot/";
     }
 
     /** {@code meta/<cluster id>/log/<16 hex digits of the base offset>}. */
-    static String piece(String clusterId, long baseOffset) {
+    static String segment(String clusterId, long baseOffset) {
         return logPrefix(clusterId) + String.format("%016x", baseOffset);
     }
 
@@ -53,7 +53,7 @@ public final class MirrorKeys {
     }
 
     static String votersPrefix(String clusterId) {
-        return PREFIX + folder(clusterId) + "/voters/";
+        return PREFIX + prefix(clusterId) + "/voters/";
     }
 
     static String voters(String clusterId, long offset) {
@@ -61,7 +61,7 @@ public final class MirrorKeys {
     }
 
     static String restorePrefix(String clusterId) {
-        return PREFIX + folder(clusterId) + "/restore/";
+        return PREFIX + prefix(clusterId) + "/restore/";
     }
 
     /** An object of the restore whose fence ends at {@code offset}. */
@@ -78,7 +78,7 @@ public final class MirrorKeys {
         return String.format("%016x%016x", id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    /** The base offset in a piece's key; −1 if it is not one. */
+    /** The base offset in a mirror segment's key; −1 for any other key. */
     static long baseOffset(String key) {
         try {
             return Long.parseUnsignedLong(key, key.length() - 16, key.length(), 16);

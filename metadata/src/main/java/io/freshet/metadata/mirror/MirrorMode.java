@@ -7,7 +7,7 @@ import org.apache.kafka.image.MetadataImage;
 
 /** What the bucket's copy of the metadata log is good for. */
 public enum MirrorMode {
-    /** A command is answered, and its records take effect, only after they are in the bucket: the directory may be lost. */
+    /** A command completes and takes effect only after its records are in the bucket, so the loss of the directory is tolerated. */
     SYNC,
     /** Records take effect immediately, and the quorum leader copies them to the bucket as a backup. */
     ASYNC,

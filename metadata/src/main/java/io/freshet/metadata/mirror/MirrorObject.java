@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * An object of the mirror, a piece of the log or a snapshot: a header of 104 bytes, then runs of records. Big-endian.
+ * A mirror segment or snapshot: a header of 104 bytes, then runs of records. Big-endian.
  *
  * <pre>
  *   0  8  magic FRSHTMTA                        56  8  time stamp of the last record in ms
@@ -39,11 +39,11 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
 
     /** What an object holds. */
     enum Kind {
-        /** A piece: the committed batches from base to end offset. */
+        /** A segment with the committed batches from the base offset to the end offset. */
         RECORDS,
         /** The segment that a restore writes where the old owner would write next; no log uses its offsets. */
         FENCE,
-        /** A piece without records: those from base to end offset are in the snapshot relied on, and nowhere else. */
+        /** A segment without records. The records in its offset range exist only in the snapshot that it depends on. */
         GAP,
         /** A snapshot of everything below the end offset; base offset is 0. */
         SNAPSHOT,
@@ -59,7 +59,7 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
      * @param epoch Raft's epoch of the last record below {@code endOffset}
      * @param timestampMs when that record was appended
      * @param writer the incarnation of the process that wrote the object
-     * @param snapshot the newest complete snapshot when a piece was written
+     * @param snapshot the latest complete snapshot at the time a segment was written
      */
     record Header(
             Kind kind,

@@ -4,18 +4,18 @@ package io.freshet.metadata.mirror;
 import java.util.List;
 
 /**
- * How far the mirror goes.
+ * The end of the mirror.
  *
- * @param endOffset where the next piece begins; 0 if there is none
+ * @param endOffset the base offset of the next segment; 0 if the mirror has no segments
  * @param epoch Raft's epoch of the last record below it
  * @param timestampMs when that record was appended
- * @param snapshot what the last piece relies on
- * @param pieces base offsets of all pieces, ascending
+ * @param snapshot the snapshot that the last segment depends on
+ * @param segments the base offsets of all segments, ascending
  */
-record MirrorPosition(long endOffset, int epoch, long timestampMs, SnapshotRef snapshot, List<Long> pieces) {
+record MirrorPosition(long endOffset, int epoch, long timestampMs, SnapshotRef snapshot, List<Long> segments) {
     static final MirrorPosition EMPTY = new MirrorPosition(0, 0, -1, SnapshotRef.NONE, List.of());
 
     MirrorPosition {
-        pieces = List.copyOf(pieces);
+        segments = List.copyOf(segments);
     }
 }

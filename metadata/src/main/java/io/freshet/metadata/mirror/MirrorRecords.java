@@ -11,7 +11,7 @@ import org.apache.kafka.raft.Batch;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * One committed batch of the log, or a run of a snapshot's records, as it lies in the bucket. No records: a control batch.
+ * A committed log batch, or a run of snapshot records, as stored in the bucket. A control batch has no records.
  *
  * @param lastOffset inclusive
  */

@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 /**
- * One process's right to write the mirror, got from {@link MirrorStart} and given up to whoever takes the next key first.
- * Immutable.
+ * A process's permission to write the mirror. It is obtained from {@link MirrorStart} and lost if another process creates the next key
+ * first. Immutable.
  */
 public final class MirrorSession {
     private final MirrorStore store;
@@ -75,7 +75,7 @@ public final class MirrorSession {
     }
 
     /**
-     * Refuses a directory that lacks records which the mirror has: it is an old copy.
+     * Rejects a directory that lacks mirrored records, because it is a stale copy.
      *
      * @param logEndOffset the end of the directory's log
      * @throws FreshetException FENCED
@@ -92,10 +92,10 @@ public final class MirrorSession {
     }
 
     /**
-     * Refuses a directory that has other records than the mirror, as a copy from a backup has that was used without the mirror for a
-     * while: nobody can say which of both is right.
+     * Rejects a directory whose records diverge from the mirror, such as a restored backup that ran without the mirror for a while. It is
+     * impossible to determine which history is correct.
      *
-     * @param log the directory's
+     * @param log the directory's log
      * @throws FreshetException FENCED
      */
     void requireHistory(LogHistory log) {
@@ -109,7 +109,7 @@ public final class MirrorSession {
                             + " restored from a backup and then modified without the mirror. To continue from the"
                             + " mirror, move the directory aside and restart with metadata.mirror=sync; to continue"
                             + " from the directory, delete the objects under " + MirrorKeys.PREFIX
-                            + MirrorKeys.folder(clusterId));
+                            + MirrorKeys.prefix(clusterId));
         }
     }
 }

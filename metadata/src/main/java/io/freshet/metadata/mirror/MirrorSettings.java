@@ -4,18 +4,18 @@ package io.freshet.metadata.mirror;
 import io.freshet.common.runtime.Scheduler;
 
 /**
- * How to mirror.
+ * The settings of the metadata mirror.
  *
  * @param mode the static setting; a dynamic one can switch between ASYNC and OFF
- * @param session this process's right to write
- * @param scheduler for back-off and time-outs; its tasks only hand over to the metadata thread
+ * @param session this process's permission to write
+ * @param scheduler for backoff and timeouts; its tasks only hand over to the metadata thread
  * @param asyncPeriodMs how long an asynchronous mirror collects changes that no node waits for
- * @param stallAfterMs if the bucket accepts no write for this long, a synchronous mirror rejects commands, and nodes stop
- *     waiting for an asynchronous one
- * @param maxRetryMs greatest delay between two tries of a write; the first is a fiftieth
- * @param piecesPerSnapshot a snapshot replaces the pieces when there are this many
- * @param maxWaitingBytes an asynchronous mirror that falls behind by more drops the records and writes a snapshot instead;
- *     a part of a snapshot has a quarter of this size
+ * @param stallAfterMs if the bucket accepts no write for this long, a synchronous mirror rejects commands, and nodes stop waiting for an
+ *     asynchronous one
+ * @param maxRetryMs the maximum backoff between write attempts; the initial backoff is 1/50 of it
+ * @param segmentsPerSnapshot the number of mirror segments at which a snapshot replaces them
+ * @param maxWaitingBytes an asynchronous mirror that falls behind by more drops the records and writes a snapshot instead; a part of a
+ *     snapshot has a quarter of this size
  */
 public record MirrorSettings(
         MirrorMode mode,
@@ -24,7 +24,7 @@ public record MirrorSettings(
         long asyncPeriodMs,
         long stallAfterMs,
         long maxRetryMs,
-        int piecesPerSnapshot,
+        int segmentsPerSnapshot,
         long maxWaitingBytes) {
     /** The values that are not configurable. */
     public static MirrorSettings of(MirrorMode mode, MirrorSession session, Scheduler scheduler) {
@@ -32,7 +32,7 @@ public record MirrorSettings(
     }
 
     /** The same with other times and sizes. */
-    public MirrorSettings with(long newStallAfterMs, long newMaxRetryMs, int newPiecesPerSnapshot) {
+    public MirrorSettings with(long newStallAfterMs, long newMaxRetryMs, int newSegmentsPerSnapshot) {
         return new MirrorSettings(
                 mode,
                 session,
@@ -40,7 +40,7 @@ public record MirrorSettings(
                 asyncPeriodMs,
                 newStallAfterMs,
                 newMaxRetryMs,
-                newPiecesPerSnapshot,
+                newSegmentsPerSnapshot,
                 maxWaitingBytes);
     }
 }

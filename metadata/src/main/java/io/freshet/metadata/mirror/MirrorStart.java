@@ -26,25 +26,25 @@ public final class MirrorStart {
     private MirrorStart() {}
 
     /**
-     * Joins the mirror with a formatted directory that holds everything the mirror has. Claims a bucket without a mirror for
-     * the directory's cluster.
+     * Joins the mirror with a formatted directory that holds everything the mirror has. Claims a bucket without a mirror for the
+     * directory's cluster.
      *
-     * @throws FreshetException INVALID if the bucket is another cluster's; FENCED if another directory has taken the mirror
-     *     over; CORRUPT if its last piece is damaged
+     * @throws FreshetException INVALID if the bucket belongs to another cluster; FENCED if another directory has taken the mirror over;
+     *     CORRUPT if the last mirror segment is damaged
      */
     public static MirrorSession join(MirrorStore store, Path directory, Randomness randomness) {
         String clusterId = MetadataFormat.clusterId(directory);
         claim(store, clusterId, directory);
-        MirrorPosition position = MirrorReading.position(store, clusterId);
+        MirrorPosition position = MirrorReader.position(store, clusterId);
         Optional<Incarnations> known = Incarnations.load(directory);
         Uuid writer = Incarnations.next(randomness);
-        if (position.pieces().isEmpty()) {
+        if (position.segments().isEmpty()) {
             Incarnations mine = new Incarnations(writer, known.map(Incarnations::current));
             mine.save(directory);
             return new MirrorSession(store, clusterId, writer, mine.previous(), position);
         }
-        long lastBase = position.pieces().get(position.pieces().size() - 1);
-        Uuid lastWriter = MirrorReading.header(store, clusterId, lastBase).writer();
+        long lastBase = position.segments().get(position.segments().size() - 1);
+        Uuid lastWriter = MirrorReader.header(store, clusterId, lastBase).writer();
         if (!Incarnations.isOfQuorum(lastWriter)
                 && known.filter(mine -> mine.contains(lastWriter)).isEmpty()) {
             throw new FreshetException(
@@ -83,7 +83,7 @@ public final class MirrorStart {
     }
 
     private static CompletableFuture<Boolean> claimLater(MirrorStore store, String clusterId) {
-        byte[] name = MirrorReading.clusterObject(clusterId);
+        byte[] name = MirrorReader.clusterObject(clusterId);
         return store.create(MirrorKeys.CLUSTER, List.of(ByteBuffer.wrap(name)))
                 .thenCompose(isCreated ->
                         isCreated ? CompletableFuture.completedFuture(name) : store.read(MirrorKeys.CLUSTER))
@@ -98,11 +98,11 @@ public final class MirrorStart {
     }
 
     private static void claim(MirrorStore store, String clusterId, Path directory) {
-        Optional<String> owner = MirrorReading.clusterId(store);
+        Optional<String> owner = MirrorReader.clusterId(store);
         if (owner.isEmpty()) {
-            ByteBuffer body = ByteBuffer.wrap(MirrorReading.clusterObject(clusterId));
+            ByteBuffer body = ByteBuffer.wrap(MirrorReader.clusterObject(clusterId));
             store.await("claiming the bucket", store.create(MirrorKeys.CLUSTER, List.of(body)));
-            owner = MirrorReading.clusterId(store);
+            owner = MirrorReader.clusterId(store);
         }
         if (!owner.equals(Optional.of(clusterId))) {
             throw new FreshetException(
@@ -124,7 +124,7 @@ public final class MirrorStart {
      */
     public static MirrorSession restore(
             MirrorStore store, Path directory, MetadataFormat.Voter voter, Randomness randomness) {
-        String clusterId = MirrorReading.clusterId(store)
+        String clusterId = MirrorReader.clusterId(store)
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID, "There is no metadata mirror in " + store.describe() + " to restore from"));
         String voters = store.await("reading the voters", MirrorVoters.read(store, clusterId));
@@ -148,21 +148,21 @@ public final class MirrorStart {
         return new MirrorSession(store, clusterId, writer, Optional.empty(), fenced);
     }
 
-    /** Takes the first free key; pieces that appear there meanwhile count. */
+    /** Claims the first free key. Segments that are written concurrently become part of the mirror. */
     private static MirrorPosition fence(MirrorStore store, String clusterId, Uuid writer) {
         while (true) {
-            MirrorPosition position = MirrorReading.position(store, clusterId);
+            MirrorPosition position = MirrorReader.position(store, clusterId);
             long at = position.endOffset();
             Header fence = new Header(
                     Kind.FENCE, at, at + 1, position.epoch(), position.timestampMs(), writer, position.snapshot());
-            String key = MirrorKeys.piece(clusterId, at);
+            String key = MirrorKeys.segment(clusterId, at);
             boolean isMine = store.await("fencing " + key, store.create(key, MirrorObject.encode(fence, List.of())))
-                    || MirrorReading.header(store, clusterId, at).writer().equals(writer);
+                    || MirrorReader.header(store, clusterId, at).writer().equals(writer);
             if (isMine) {
-                List<Long> pieces = new ArrayList<>(position.pieces());
-                pieces.add(at);
+                List<Long> segments = new ArrayList<>(position.segments());
+                segments.add(at);
                 return new MirrorPosition(
-                        at + 1, position.epoch(), position.timestampMs(), position.snapshot(), pieces);
+                        at + 1, position.epoch(), position.timestampMs(), position.snapshot(), segments);
             }
         }
     }

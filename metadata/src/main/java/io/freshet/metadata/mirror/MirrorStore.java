@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface MirrorStore {
     /**
-     * Writes the object if its key does not exist; durable when complete. False if the key exists, be it by an earlier try
-     * of the same caller whose answer was lost.
+     * Writes the object unless its key exists; the object is durable on completion. Returns false if the key exists, even if the caller
+     * created it in an earlier attempt whose response was lost.
      */
     CompletableFuture<Boolean> create(String key, List<ByteBuffer> body);
 

@@ -164,7 +164,7 @@ final class MirrorWriter {
 
     private void onClaimed(boolean isClaimed) {
         if (isClaimed) {
-            request(() -> MirrorReading.tail(store, session.clusterId()), this::onTail);
+            request(() -> MirrorReader.tail(store, session.clusterId()), this::onTail);
             return;
         }
         if (awaitedOffset == 0) {
@@ -173,7 +173,7 @@ final class MirrorWriter {
         onFailure("no broker of this cluster has used the store; check storage.uri of this node");
     }
 
-    private void onTail(MirrorReading.Tail tail) {
+    private void onTail(MirrorReader.Tail tail) {
         recordedVoters = tail.voters();
         compaction.found(tail.segmentsAfterSnapshot());
         tail.last().ifPresentOrElse(this::continueAfter, () -> endOffset = 0);
@@ -235,7 +235,7 @@ final class MirrorWriter {
                 .filter(ref -> ref.endOffset() <= end.offset() && ref.endOffset() > snapshot.endOffset())
                 .orElse(snapshot);
         Header header = new Header(kind, endOffset, end.offset(), end.epoch(), end.timestampMs(), writerId(), reliedOn);
-        String key = MirrorKeys.piece(session.clusterId(), endOffset);
+        String key = MirrorKeys.segment(session.clusterId(), endOffset);
         long bytes = runs.stream().mapToLong(ByteBuffer::remaining).sum();
         request(() -> store.create(key, MirrorObject.encode(header, runs)), isCreated -> {
             if (isCreated) {
@@ -264,7 +264,7 @@ final class MirrorWriter {
         }
     }
 
-    /** A segment that is not a prefix of this log is from a newer leader or from another history; a commit tells which. */
+    /** A segment that is not a prefix of this log is from a newer leader or from another history; a commit distinguishes the two cases. */
     private void continueAfter(Header found) {
         boolean isOwn = Incarnations.ofQuorum(found.writer()).equals(Incarnations.ofQuorum(session.writer()));
         boolean isPrefix = found.endOffset() <= backlog.end().offset()

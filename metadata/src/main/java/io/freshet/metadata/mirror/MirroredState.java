@@ -28,7 +28,7 @@ public final class MirroredState implements AutoCloseable {
         MirroredState loaded = new MirroredState(scratch, ManifestStore.open(scratch, clusterId));
         try {
             loaded.state.replay(
-                    sink -> MirrorReading.forEachRun(
+                    sink -> MirrorReader.forEachRun(
                             store, clusterId, position, run -> run.records().forEach(sink)),
                     new MetadataProvenance(position.endOffset() - 1, position.epoch(), position.timestampMs(), true));
             FreshetVersion.requireKnown(loaded.image(), FreshetVersion.SUPPORTED);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.mirror;
 
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.ObjectRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.RowsRecord;
 import io.freshet.metadata.record.StreamRecord;
@@ -54,19 +54,19 @@ public final class MirroredTopics {
      */
     public static List<MirroredTopic> read(MirrorStore store, String clusterId) {
         MirroredTopics topics = new MirroredTopics();
-        MirrorReading.forEachRecord(store, clusterId, topics::replay);
+        MirrorReader.forEachRecord(store, clusterId, topics::replay);
         topics.apply();
         return topics.list();
     }
 
     private void replay(ApiMessageAndVersion entry) {
-        if (!(entry.message() instanceof OwnRecord)) {
+        if (!(entry.message() instanceof FreshetRecord)) {
             delta.replay(entry.message());
             if (++pending >= RECORDS_PER_IMAGE) {
                 apply();
             }
-        } else if (entry.message() instanceof StreamRecord made) {
-            places.put(made.streamId(), new Place(made.topicId(), made.partition(), 0));
+        } else if (entry.message() instanceof StreamRecord created) {
+            places.put(created.streamId(), new Place(created.topicId(), created.partition(), 0));
         } else if (entry.message() instanceof RemoveStreamRecord removed) {
             places.remove(removed.streamId());
         } else if (entry.message() instanceof RowsRecord rows) {

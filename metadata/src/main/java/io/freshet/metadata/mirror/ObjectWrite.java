@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One object on its way into the bucket: tried with the same bytes until it is there or somebody else's is. A try whose
- * answer was lost may have written it, so an object that is found is asked whose it is. Tries follow one another.
+ * An in-flight write of one object. It is retried with the same bytes until the key holds this object or another writer's. An attempt whose
+ * response was lost may have succeeded, so an existing object is read to identify its writer. Attempts are sequential.
  */
 final class ObjectWrite {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectWrite.class);
@@ -49,7 +49,7 @@ final class ObjectWrite {
         this.body = MirrorObject.encode(header, encodedRuns);
     }
 
-    /** Begins; completes, on any thread, with the header of what lies under the key then: this one's, or another writer's. */
+    /** Starts the write. Completes, on any thread, with the header of the object stored under the key, which may be another writer's. */
     CompletableFuture<Header> start() {
         attempt();
         return found;
@@ -78,7 +78,7 @@ final class ObjectWrite {
             } else if (isCreated) {
                 found.complete(header);
             } else {
-                lookWhose();
+                checkOwner();
             }
         });
     }
@@ -91,7 +91,7 @@ final class ObjectWrite {
         }
     }
 
-    private void lookWhose() {
+    private void checkOwner() {
         store.read(key).whenComplete((bytes, error) -> {
             if (error != null) {
                 retry(FreshetException.of(error));

@@ -23,12 +23,12 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * Restores one voter of a quorum from the mirror. Every voter runs this by itself, in any order or at the same time, and they
- * agree through the bucket: the first one writes the fence, and the first one after that records the new voter set. Used by one
- * thread; blocks on the store and the disk.
+ * Restores one voter of a quorum from the mirror. Every voter runs this independently, in any order or concurrently, and they agree through
+ * the bucket: the first one writes the fence, and the first one after that records the new voter set. Used by one thread; blocks on the
+ * store and the disk.
  *
- * <p>The fence skips far ahead in offsets and epochs. Any log of the lost cluster therefore ends before the restored one begins,
- * so a surviving node replaces its state with the restored snapshot, and a surviving quorum cannot continue the mirror.
+ * <p>The fence skips far ahead in offsets and epochs. Any log of the lost cluster therefore ends before the restored one begins, so a
+ * surviving node replaces its state with the restored snapshot, and a surviving quorum cannot continue the mirror.
  */
 public final class QuorumRestore {
     /** The length of the fence. */
@@ -95,20 +95,20 @@ public final class QuorumRestore {
 
     /** Empty if this or another process has written a fence meanwhile. */
     private Optional<Restored> attempt(RestoredDirectory target, int nodeId, String listenerName, Operator operator) {
-        MirrorPosition position = MirrorReading.position(store, clusterId);
-        if (position.pieces().isEmpty()) {
+        MirrorPosition position = MirrorReader.position(store, clusterId);
+        if (position.segments().isEmpty()) {
             throw emptyMirror();
         }
         String recorded = store.await("reading the voters", MirrorVoters.read(store, clusterId));
-        Header last = MirrorReading.header(
-                store, clusterId, position.pieces().get(position.pieces().size() - 1));
+        Header last = MirrorReader.header(
+                store, clusterId, position.segments().get(position.segments().size() - 1));
         boolean isBegun = last.kind() == Kind.FENCE && last.endOffset() - last.baseOffset() == SKIPPED_OFFSETS;
         if (isBegun) {
             return Optional.of(finish(target, position, nodeId, listenerName, recorded, operator));
         }
         Optional<String> running = operator.runningController(recorded);
         if (running.isPresent()) {
-            boolean isCurrent = MirrorReading.position(store, clusterId).endOffset() == position.endOffset();
+            boolean isCurrent = MirrorReader.position(store, clusterId).endOffset() == position.endOffset();
             Optional<Restored> joined = joinLate(target, position, nodeId, listenerName);
             if (joined.isEmpty() && (isCurrent || !isFenced(position))) {
                 throw stillRunning(running.get());
@@ -149,7 +149,7 @@ public final class QuorumRestore {
     }
 
     private boolean isFenced(MirrorPosition position) {
-        return MirrorReading.position(store, clusterId).endOffset() >= position.endOffset() + SKIPPED_OFFSETS;
+        return MirrorReader.position(store, clusterId).endOffset() >= position.endOffset() + SKIPPED_OFFSETS;
     }
 
     /** Whether this or another process succeeds shows when the mirror is read again. */
@@ -160,7 +160,7 @@ public final class QuorumRestore {
         Uuid writer = Incarnations.ofQuorum(Incarnations.next(randomness));
         Header fence = new Header(Kind.FENCE, base, end, epoch, position.timestampMs(), writer, position.snapshot());
         ByteBuffer run = new MirrorRecords(base, end - 1, epoch, position.timestampMs(), records).encode();
-        String key = MirrorKeys.piece(clusterId, base);
+        String key = MirrorKeys.segment(clusterId, base);
         store.await("fencing " + key, store.create(key, MirrorObject.encode(fence, List.of(run))));
     }
 

@@ -25,8 +25,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 /**
- * A metadata directory that is being made from the mirror. It is built in a folder beside its final place and moved, the
- * identity (meta.properties) last: a start that was interrupted finds an unformatted directory and restores again.
+ * A metadata directory that is being restored from the mirror. It is built in an adjacent staging directory and then moved, with
+ * meta.properties last, so that the start after an interruption finds an unformatted directory and restores again.
  */
 final class RestoredDirectory {
     private static final String STAGING = "metadata-restore";
@@ -157,19 +157,19 @@ final class RestoredDirectory {
             MirrorPosition position,
             List<ApiMessageAndVersion> bootstrap) {
         Filling filling = new Filling(snapshot, bootstrap);
-        MirrorReading.forEachRun(store, clusterId, position, run -> filling.add(run.records()));
+        MirrorReader.forEachRun(store, clusterId, position, run -> filling.add(run.records()));
         filling.finish();
         return filling.records;
     }
 
     private void moveAll() throws IOException {
-        List<Path> made = new ArrayList<>();
+        List<Path> created = new ArrayList<>();
         try (Stream<Path> files = Files.list(staging)) {
             files.filter(file -> !file.endsWith(MetaPropertiesEnsemble.META_PROPERTIES_NAME))
-                    .forEach(made::add);
+                    .forEach(created::add);
         }
-        made.add(staging.resolve(MetaPropertiesEnsemble.META_PROPERTIES_NAME));
-        for (Path file : made) {
+        created.add(staging.resolve(MetaPropertiesEnsemble.META_PROPERTIES_NAME));
+        for (Path file : created) {
             Incarnations.force(directory);
             Files.move(
                     file,

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** Retired objects that are gone from the store: count int, then each id long. */
-public final class ForgetObjectsRecord extends OwnRecord {
+public final class ForgetObjectsRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 4;
 
     private List<Long> objectIds = List.of();

@@ -6,8 +6,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
-/** A topic has changed its WAL lane, so that records of it may lie in another one than it names now: topicId uuid. */
-public final class LaneChangedRecord extends OwnRecord {
+/** Records that a topic changed its WAL lane, so that some of its records may be stored in a previous lane: topicId uuid. */
+public final class LaneChangedRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 14;
 
     private Uuid topicId = Uuid.ZERO_UUID;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Writable;
  * What is kept of a broker, as a whole: brokerId int, brokerEpoch long, flags byte (1 lapsed, 2 drained, 4 revoked), count int, then
  * per entry of its {@link WalLanes} length int and text in UTF-8.
  */
-public final class MemberRecord extends OwnRecord {
+public final class MemberRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 12;
     private static final int LAPSED = 1;
     private static final int DRAINED = 2;

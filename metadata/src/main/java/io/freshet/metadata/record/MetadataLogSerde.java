@@ -16,11 +16,11 @@ public final class MetadataLogSerde extends MetadataRecordSerde {
 
     @Override
     public ApiMessage apiMessageFor(short apiKey) {
-        return apiKey >= OwnRecord.FIRST_API_KEY ? OwnRecord.forApiKey(apiKey) : super.apiMessageFor(apiKey);
+        return apiKey >= FreshetRecord.FIRST_API_KEY ? FreshetRecord.forApiKey(apiKey) : super.apiMessageFor(apiKey);
     }
 
     /** Decodes the value of a log record if it is of the kind {@code apiKey}. Reads only the first bytes of other records. */
-    public static <T extends OwnRecord> Optional<T> readIf(short apiKey, Class<T> type, ByteBuffer value) {
+    public static <T extends FreshetRecord> Optional<T> readIf(short apiKey, Class<T> type, ByteBuffer value) {
         ByteBuffer frame = value.duplicate();
         ByteUtils.readUnsignedVarint(frame); // the frame version
         if (ByteUtils.readUnsignedVarint(frame) != apiKey) {

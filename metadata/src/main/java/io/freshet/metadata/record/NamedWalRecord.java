@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** A record that names one WAL first: brokerId int, brokerEpoch long, and then what the kind adds. */
-public abstract sealed class NamedWalRecord extends OwnRecord
+public abstract sealed class NamedWalRecord extends FreshetRecord
         permits OpenWalRecord, PlaceWalRecord, TrimWalRecord, RetireWalRecord {
     private int brokerId;
     private long brokerEpoch;

@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** Lower bounds of what may be given out next; they only grow: nextStreamId long, nextObjectId long. */
-public final class NextIdsRecord extends OwnRecord {
+public final class NextIdsRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 5;
 
     private long nextStreamId;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Writable;
  * clock), count int, then per segment streamId, startOffset, endOffset, sizeBytes, minTimestampMs, maxTimestampMs, each
  * long. An object without segments is born retired.
  */
-public final class ObjectRecord extends OwnRecord {
+public final class ObjectRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 2;
 
     private long objectId;

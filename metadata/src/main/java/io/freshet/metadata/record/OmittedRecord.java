@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** Replaces a record for another broker in the log of a broker-only node. It has no fields, and is never in a voter's log. */
-public final class OmittedRecord extends OwnRecord {
+public final class OmittedRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 20;
 
     public OmittedRecord() {

@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** The next record of the batch concerns only the voters and one broker: brokerId int, −1 for none. It does not change the state. */
-public final class RecipientRecord extends OwnRecord {
+public final class RecipientRecord extends FreshetRecord {
     public static final short API_KEY = FIRST_API_KEY + 19;
 
     private int brokerId;

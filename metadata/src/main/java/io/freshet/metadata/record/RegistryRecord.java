@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** One commit of the schema registry: length int, then the encoding of {@link RegistryCommit}. It is parsed only if it is applied. */
-public final class RegistryRecord extends OwnRecord {
+public final class RegistryRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 17;
 
     private byte[] encoded = new byte[0];

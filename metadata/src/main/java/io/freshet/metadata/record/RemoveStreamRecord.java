@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** A stream ends and its segments with it: streamId long, removedAtMs long (wall clock, becomes the objects' retirement time). */
-public final class RemoveStreamRecord extends OwnRecord {
+public final class RemoveStreamRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 1;
 
     private long streamId;

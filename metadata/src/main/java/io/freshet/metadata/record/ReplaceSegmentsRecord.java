@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Writable;
  * removed segment streamId, startOffset, objectId, each long; count int, then per inserted segment streamId, startOffset,
  * endOffset, objectId, sizeBytes, minTimestampMs, maxTimestampMs, each long.
  */
-public final class ReplaceSegmentsRecord extends OwnRecord {
+public final class ReplaceSegmentsRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 11;
 
     private long replacedAtMs;

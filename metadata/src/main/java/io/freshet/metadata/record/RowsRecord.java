@@ -19,12 +19,12 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /**
- * A run of rows of one table, in key order; stands in snapshots only: table byte, count int, then per row key length int,
- * key, value length int, value. In packed ones the table's highest bit is set, and all that follows it is one zstd frame. The rows' layout,
- * which has its own version byte, is the manifest store's. Rows that were
- * read stay one array until somebody asks for them: who starts with tables that are ahead of a snapshot needs none of them.
+ * A run of rows of one table, in key order; occurs only in snapshots: table byte, count int, then per row key length int, key, value length
+ * int, value. In a packed record, the table's highest bit is set, and all that follows it is one zstd frame. The rows' layout, which has
+ * its own version byte, is the manifest store's. Rows are decoded lazily from a single array, because a node that starts with tables ahead
+ * of the snapshot does not need them.
  */
-public final class RowsRecord extends OwnRecord {
+public final class RowsRecord extends FreshetRecord {
     public static final short API_KEY = FIRST_API_KEY + 6;
     private static final byte[] NONE = new byte[0];
 

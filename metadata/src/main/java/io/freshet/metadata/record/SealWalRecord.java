@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Writable;
  * A WAL ends: brokerId int, brokerEpoch long, endSlot long, count int, then per stream, ascending, streamId long and
  * endOffset long.
  */
-public final class SealWalRecord extends OwnRecord {
+public final class SealWalRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 9;
 
     private WalSeal seal = new WalSeal(0, 0, 0, Map.of());

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Writable;
  * The end offsets of streams, for broker-only nodes that did not receive their commits: count int, then per stream streamId and
  * endOffset, each long. It does not change the state of a voter.
  */
-public final class StreamEndsRecord extends OwnRecord {
+public final class StreamEndsRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 21;
 
     private List<StreamEnd> ends = List.of();

@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** A new, empty stream: streamId long, topicId uuid, partition int. Its owner and epoch stand in Kafka's partition record. */
-public final class StreamRecord extends OwnRecord {
+public final class StreamRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY;
 
     private long streamId;

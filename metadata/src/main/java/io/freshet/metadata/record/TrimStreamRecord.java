@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /** A stream's start moves up: streamId long, startOffset long, trimmedAtMs long (wall clock). */
-public final class TrimStreamRecord extends OwnRecord {
+public final class TrimStreamRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 3;
 
     private long streamId;

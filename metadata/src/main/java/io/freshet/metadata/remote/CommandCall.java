@@ -17,16 +17,16 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command on its way to whoever leads. It is in one phase at a time; only who takes it out of a phase (compare-and-set on
- * the phase's identity) goes on with it, so a late answer, a timer and a change of the leader never act both. All fields
- * without a word of their own belong to that one.
+ * An in-flight command to the leader. It is in one phase at a time, and only the thread that ends the phase (by compare-and-set on the
+ * phase's identity) continues the call, so a late response, a timer and a leader change never act together. That thread owns all fields
+ * unless they are documented otherwise.
  */
 final class CommandCall<Q, A> {
     private final RoutedController controller;
     private final CommandHost host;
     private final CommandRouting routing;
     private final CommandType<Q, A> type;
-    private final Q question;
+    private final Q request;
     private final boolean isRepeatable;
     private final long withinMs;
     private final long beganNs;
@@ -41,14 +41,14 @@ final class CommandCall<Q, A> {
     private int pauses;
 
     CommandCall(
-            RoutedController controller, CommandHost host, CommandRouting routing, CommandType<Q, A> type, Q question) {
+            RoutedController controller, CommandHost host, CommandRouting routing, CommandType<Q, A> type, Q request) {
         this.controller = controller;
         this.host = host;
         this.routing = routing;
         this.type = type;
-        this.question = question;
+        this.request = request;
         this.version = type.version();
-        this.isRepeatable = type.isRepeatable().test(question);
+        this.isRepeatable = type.isRepeatable().test(request);
         Limits limits = routing.limits();
         this.withinMs = type.withinMs() > 0 ? Math.min(type.withinMs(), limits.withinMs()) : limits.withinMs();
         this.beganNs = routing.clock().nanoTime();
@@ -88,19 +88,21 @@ final class CommandCall<Q, A> {
     }
 
     private void scout() {
-        ByteBuffer command = CommandCodec.encode(type, type.version(), host.clusterId(), question);
-        LeaderScout scout = new LeaderScout(host, routing, command, this::scouted);
-        scout.start();
-        result.whenComplete((done, error) -> scout.stop());
+        ByteBuffer command = CommandCodec.encode(type, type.version(), host.clusterId(), request);
+        LeaderProbe probe = new LeaderProbe(host, routing, command, this::scouted);
+        probe.start();
+        result.whenComplete((done, error) -> probe.stop());
     }
 
-    /** What another voter says than the one that the command was sent to; what it says without sense is as if it were silent. Any thread. */
+    /**
+     * Handles a response from a voter other than the command's destination. An unusable response is ignored. May be called from any thread.
+     */
     private void scouted(ByteBuffer bytes) {
-        Answer answer = CommandCodec.answer(type.name(), bytes);
-        if (answer instanceof Answer.Done done) {
+        ControllerResponse response = CommandCodec.response(type.name(), bytes);
+        if (response instanceof ControllerResponse.Done done) {
             result.complete(CommandCodec.result(type, done));
-        } else if (answer instanceof Answer.NotLeading elsewhere) {
-            news(host.leader(), elsewhere).ifPresent(named -> goOnAt(named.id(), Optional.of(named)));
+        } else if (response instanceof ControllerResponse.NotLeading elsewhere) {
+            news(host.leader(), elsewhere).ifPresent(named -> continueAt(named.id(), Optional.of(named)));
         }
     }
 
@@ -115,11 +117,11 @@ final class CommandCall<Q, A> {
 
     /** Any thread. */
     void onLeaderChange() {
-        goOnAt(host.leader().leaderId().orElse(-1), Optional.empty());
+        continueAt(host.leader().leaderId().orElse(-1), Optional.empty());
     }
 
     /** Waits no more; leaves the node that it was sent to if that is not {@code leaderId}, and if it may be repeated. */
-    private void goOnAt(int leaderId, Optional<Node> named) {
+    private void continueAt(int leaderId, Optional<Node> named) {
         Phase now = phase.get();
         if (now instanceof Waiting && take(now)) {
             attempt(named);
@@ -127,7 +129,7 @@ final class CommandCall<Q, A> {
                 && isRepeatable
                 && leaderId >= 0
                 && leaderId != sent.nodeId
-                && take(now)) { // its answer may never come: a node that died says nothing
+                && take(now)) { // a dead node would never send its response
             mayBeDone = true;
             attempt(named);
         }
@@ -173,9 +175,9 @@ final class CommandCall<Q, A> {
     private void runHere(LeaderAndEpoch leader) {
         Sent here = new Sent(host.nodeId());
         phase.set(here);
-        host.local().submit(type, question).whenComplete((answer, error) -> {
+        host.local().submit(type, request).whenComplete((response, error) -> {
             if (error == null) {
-                result.complete(answer);
+                result.complete(response);
             } else if (take(here)) {
                 failed(leader, error);
             }
@@ -185,7 +187,7 @@ final class CommandCall<Q, A> {
     private void send(LeaderAndEpoch leader, Node target) {
         ByteBuffer command = encoded;
         if (command == null) {
-            command = CommandCodec.encode(type, version, host.clusterId(), question);
+            command = CommandCodec.encode(type, version, host.clusterId(), request);
             encoded = command;
         }
         if (command.remaining() > routing.limits().maxCommandBytes()) {
@@ -200,11 +202,11 @@ final class CommandCall<Q, A> {
         controller.countSent();
         Sent sent = new Sent(target.id());
         phase.set(sent);
-        long timeoutMs = Math.max(1, Math.min(routing.limits().answerMs(), leftMs()));
+        long timeoutMs = Math.max(1, Math.min(routing.limits().responseMs(), leftMs()));
         routing.ownedChannel().send(target, command.duplicate(), timeoutMs).whenComplete((bytes, error) -> {
             if (take(sent)) {
                 if (error == null) {
-                    answered(leader, target, bytes);
+                    onResponse(leader, target, bytes);
                 } else {
                     failed(leader, error);
                 }
@@ -212,18 +214,18 @@ final class CommandCall<Q, A> {
         });
     }
 
-    private void answered(LeaderAndEpoch leader, Node from, ByteBuffer bytes) {
+    private void onResponse(LeaderAndEpoch leader, Node from, ByteBuffer bytes) {
         try {
-            Answer answer = CommandCodec.answer(type.name(), bytes);
-            if (answer instanceof Answer.Done done) {
+            ControllerResponse response = CommandCodec.response(type.name(), bytes);
+            if (response instanceof ControllerResponse.Done done) {
                 done(done, CommandCodec.result(type, done));
-            } else if (answer instanceof Answer.NotLeading elsewhere) {
+            } else if (response instanceof ControllerResponse.NotLeading elsewhere) {
                 notLeading(leader, from, elsewhere);
-            } else if (answer instanceof Answer.UnknownCommand unknown) {
+            } else if (response instanceof ControllerResponse.UnknownCommand unknown) {
                 unknown(unknown);
-            } else if (answer instanceof Answer.Refused refused) {
-                result.completeExceptionally(refused.exception());
-            } else if (answer instanceof Answer.Failed failed) {
+            } else if (response instanceof ControllerResponse.Rejected rejected) {
+                result.completeExceptionally(rejected.exception());
+            } else if (response instanceof ControllerResponse.Failed failed) {
                 failed(leader, failed.exception());
             }
         } catch (FreshetException damaged) {
@@ -234,7 +236,7 @@ final class CommandCall<Q, A> {
         }
     }
 
-    private void done(Answer.Done done, A value) {
+    private void done(ControllerResponse.Done done, A value) {
         if (!type.isLogged()) {
             result.complete(value);
             return;
@@ -253,7 +255,7 @@ final class CommandCall<Q, A> {
     }
 
     /** The named leader is asked at once if its epoch is newer than what sent the command there. */
-    private void notLeading(LeaderAndEpoch leader, Node from, Answer.NotLeading elsewhere) {
+    private void notLeading(LeaderAndEpoch leader, Node from, ControllerResponse.NotLeading elsewhere) {
         FreshetException error = new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "Node " + from.id() + " is not the metadata quorum leader; the leader it reports is "
@@ -269,10 +271,10 @@ final class CommandCall<Q, A> {
     }
 
     /** Another leader than this node knows, of a later epoch or of one whose leader is not known here. */
-    private Optional<Node> news(LeaderAndEpoch known, Answer.NotLeading elsewhere) {
+    private Optional<Node> news(LeaderAndEpoch known, ControllerResponse.NotLeading elsewhere) {
         boolean isLater = elsewhere.epoch() > known.epoch()
                 || (elsewhere.epoch() == known.epoch() && known.leaderId().isEmpty());
-        // The address in the answer is on the listener that its sender uses, which need not be the one of this node.
+        // The address in the response is for the sender's listener, which may differ from this node's.
         Optional<Node> news = elsewhere
                 .leader()
                 .filter(named -> isLater && named.id() != host.nodeId())
@@ -281,13 +283,13 @@ final class CommandCall<Q, A> {
         return news;
     }
 
-    private void unknown(Answer.UnknownCommand answer) {
-        if (answer.newestVersion() >= 0 && answer.newestVersion() < version) {
-            version = answer.newestVersion();
+    private void unknown(ControllerResponse.UnknownCommand response) {
+        if (response.newestVersion() >= 0 && response.newestVersion() < version) {
+            version = response.newestVersion();
             encoded = null;
             attempt(Optional.empty());
         } else {
-            result.completeExceptionally(new FreshetException(ErrorKind.INVALID, answer.message()));
+            result.completeExceptionally(new FreshetException(ErrorKind.INVALID, response.message()));
         }
     }
 
@@ -322,7 +324,7 @@ final class CommandCall<Q, A> {
         phase.set(waiting);
         routing.scheduler().schedule(pauseMs, () -> resume(waiting));
         if (!host.leader().equals(seen)) {
-            resume(waiting); // it changed in between: nobody else will tell
+            resume(waiting); // it changed meanwhile; no notification will follow
         }
     }
 

@@ -8,12 +8,12 @@ import org.apache.kafka.common.Node;
 /** Carries commands to the {@link CommandService} of another node. Safe for use by many threads. */
 public interface CommandChannel extends AutoCloseable {
     /**
-     * Sends one command; several may be under way to one node at a time.
+     * Sends one command. Several commands may be in flight to the same node.
      *
-     * @param command not changed, and not to be changed until the future completes
-     * @param timeoutMs how long an answer may take
-     * @return the answer; fails with UNAVAILABLE if {@code to} certainly never received the command, with INDETERMINATE if
-     *     it may have. May complete on the channel's own thread: dependents must not block
+     * @param command is not modified, and the caller must not modify it until the future completes
+     * @param timeoutMs the response timeout
+     * @return the response; fails with UNAVAILABLE if {@code to} certainly did not receive the command, and with INDETERMINATE if it may
+     *     have. May complete on the channel's thread, so dependent stages must not block
      */
     CompletableFuture<ByteBuffer> send(Node to, ByteBuffer command, long timeoutMs);
 

@@ -11,12 +11,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Frames of commands and answers. Big-endian; byte table and numbers in docs/reference/formats.md. The decoder is total: damage of any
- * kind is a FreshetException INVALID that names what is wrong, never another exception.
+ * Encodes and decodes command and response frames. They are big-endian; see docs/reference/formats.md for the layout and ids. Any malformed
+ * input causes a FreshetException of kind INVALID that describes the problem, never another exception.
  */
 final class CommandCodec {
     static final int COMMAND_MAGIC = 0x46524351; // FRCQ
-    static final int ANSWER_MAGIC = 0x46524341; // FRCA
+    static final int RESPONSE_MAGIC = 0x46524341; // FRCA
     static final int FORMAT_VERSION = 1;
     static final int HEADER_BYTES = 20;
     private static final int LENGTH_AT = 12;
@@ -29,48 +29,47 @@ final class CommandCodec {
      *
      * @param clusterId of the cluster that it is meant for
      */
-    static <Q> ByteBuffer encode(CommandType<Q, ?> type, short version, String clusterId, Q question) {
+    static <Q> ByteBuffer encode(CommandType<Q, ?> type, short version, String clusterId, Q request) {
         WireWriter out = open(COMMAND_MAGIC, type.id(), version);
         out.writeString(clusterId);
-        type.question().write(out, question);
+        type.request().write(out, request);
         return seal(out);
     }
 
-    /** An answer's frame. */
-    static ByteBuffer encode(Answer answer) {
-        WireWriter out = open(ANSWER_MAGIC, answer.status(), (short) 0);
-        answer.write(out);
+    static ByteBuffer encode(ControllerResponse response) {
+        WireWriter out = open(RESPONSE_MAGIC, response.status(), (short) 0);
+        response.write(out);
         return seal(out);
     }
 
-    /** The frame of the answer to a command that was done: the log offset to wait for, then the result. */
+    /** Encodes the response to a successful command: the log offset to wait for, followed by the result. */
     static <A> ByteBuffer encodeDone(CommandType<?, A> type, short version, long offset, A result) {
-        WireWriter out = open(ANSWER_MAGIC, Answer.DONE, version);
+        WireWriter out = open(RESPONSE_MAGIC, ControllerResponse.DONE, version);
         out.writeLong(offset);
-        type.answer().write(out, result);
+        type.response().write(out, result);
         return seal(out);
     }
 
-    /** The head of a command; its body is still to be read by {@link #question}. */
+    /** The head of a command; its body is still to be read by {@link #request}. */
     static Received command(ByteBuffer frame) {
         Opened opened = opened("a metadata command", COMMAND_MAGIC, frame);
         WireReader body = new WireReader("metadata command " + opened.number, opened.version, opened.body);
         return new Received(opened.number, opened.version, body.readString(), body);
     }
 
-    static <Q> Q question(CommandType<Q, ?> type, Received received) {
-        return whole("metadata command " + type.name(), type.question(), received.body);
+    static <Q> Q request(CommandType<Q, ?> type, Received received) {
+        return whole("metadata command " + type.name(), type.request(), received.body);
     }
 
-    /** The answer to a command of {@code type}, its result still in bytes if it was done. */
-    static Answer answer(String name, ByteBuffer frame) {
-        Opened opened = opened("the response to " + name, ANSWER_MAGIC, frame);
+    /** Decodes a response frame. The result of a successful command remains encoded. */
+    static ControllerResponse response(String name, ByteBuffer frame) {
+        Opened opened = opened("the response to " + name, RESPONSE_MAGIC, frame);
         WireReader body = new WireReader("the response to " + name, opened.version, opened.body);
-        return Answer.read(opened.number, body);
+        return ControllerResponse.read(opened.number, body);
     }
 
-    static <A> A result(CommandType<?, A> type, Answer.Done done) {
-        return whole("the response to " + type.name(), type.answer(), done.result());
+    static <A> A result(CommandType<?, A> type, ControllerResponse.Done done) {
+        return whole("the response to " + type.name(), type.response(), done.result());
     }
 
     /**

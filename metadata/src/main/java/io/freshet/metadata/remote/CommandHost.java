@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
-/** The node that commands are routed from and answered on. Safe for use by many threads. */
+/** The node that routes and handles commands. Thread-safe. */
 public interface CommandHost {
     int nodeId();
 
@@ -23,7 +23,7 @@ public interface CommandHost {
     /** The ids of all voters, as far as this node knows now. */
     Set<Integer> voterIds();
 
-    /** A voter has said that {@code leader} was elected in {@code epoch}, which is news here. */
+    /** Called when a voter reports that {@code leader} was elected in {@code epoch} and this node did not know it yet. */
     void named(Node leader, int epoch);
 
     /** Runs commands while this node leads. */
@@ -32,7 +32,7 @@ public interface CommandHost {
     /** The last log offset that is applied here. */
     long appliedOffset();
 
-    /** Completes when everything up to {@code offset} is applied here and told to the listeners. */
+    /** Completes when this node has applied the log up to {@code offset} and notified the listeners. */
     CompletableFuture<Void> awaitOffset(long offset);
 
     /** The leader with its address, if both are known. */

@@ -7,7 +7,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * What a node needs to have its commands run by whoever leads.
+ * The resources that a node needs to forward its commands to the leader.
  *
  * @param ownedChannel to the other nodes; closed with the node
  * @param scheduler for retries and deadlines; must outlive the node
@@ -57,15 +57,20 @@ public record CommandRouting(
     }
 
     /**
-     * @param withinMs how long a command is tried before its caller is told that it failed
-     * @param answerMs how long one answer may take before the command counts as lost
-     * @param firstPauseMs before the first repeat; doubled each time, and shortened at random by up to half
-     * @param longestPauseMs what doubling ends at
+     * @param withinMs how long a command is retried before it fails
+     * @param responseMs the response timeout, after which the command is considered lost
+     * @param firstPauseMs the initial retry backoff; doubled for each retry, and randomly reduced by up to half
+     * @param longestPauseMs the maximum retry backoff
      * @param maxCommandBytes largest encoded command; the receiving listener must take requests a little larger
-     * @param maxWaiting commands that wait for an answer or a leader; more are refused (THROTTLED)
+     * @param maxWaiting the maximum number of commands that await a response or a leader; further ones fail with THROTTLED
      */
     public record Limits(
-            long withinMs, long answerMs, long firstPauseMs, long longestPauseMs, int maxCommandBytes, int maxWaiting) {
+            long withinMs,
+            long responseMs,
+            long firstPauseMs,
+            long longestPauseMs,
+            int maxCommandBytes,
+            int maxWaiting) {
         /** Shorter than the 30 s that Kafka's clients wait; twice the largest batch that the metadata log takes. */
         public static final Limits DEFAULT = new Limits(20_000, 10_000, 20, 500, 16 << 20, 10_000);
     }

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers commands of other nodes, on this node if it leads. Safe for use by many threads; never blocks. Whether the sender
- * has the right to command is for the listener to decide before.
+ * Handles commands from other nodes, and runs them if this node is the leader. Thread-safe and non-blocking. The listener must authorize
+ * the sender first.
  */
 public final class CommandService {
     private static final Logger LOG = LoggerFactory.getLogger(CommandService.class);
 
     private final CommandHost host;
     private final CommandTypes types;
-    private final Counter answered;
+    private final Counter responded;
 
     public CommandService(CommandHost host, MeterRegistry registry) {
         this(host, CommandTypes.ALL, registry);
@@ -35,21 +35,21 @@ public final class CommandService {
     CommandService(CommandHost host, CommandTypes types, MeterRegistry registry) {
         this.host = host;
         this.types = types;
-        this.answered = registry.counter("freshet.metadata.remote.answered");
+        this.responded = registry.counter("freshet.metadata.remote.answered");
     }
 
     /**
-     * Answers one command; the future never fails. It is decoded before this returns: {@code command} is free then.
+     * Handles one command; the future never fails. {@code command} is decoded before this returns and may then be reused.
      *
-     * @return the answer's bytes, when the command is committed and applied here, or has failed
+     * @return the encoded response, once the command has failed or is committed and applied on this node
      */
-    public CompletableFuture<ByteBuffer> answer(ByteBuffer command) {
-        return answer(command, heartbeat -> {});
+    public CompletableFuture<ByteBuffer> handle(ByteBuffer command) {
+        return handle(command, heartbeat -> {});
     }
 
     /** The same, and calls {@code heartbeats} before it returns if the command is a heartbeat and this node leads. */
-    public CompletableFuture<ByteBuffer> answer(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
-        answered.increment();
+    public CompletableFuture<ByteBuffer> handle(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
+        responded.increment();
         try {
             Received received = CommandCodec.command(command);
             if (!received.clusterId().equals(host.clusterId())) {
@@ -61,23 +61,23 @@ public final class CommandService {
             }
             LeaderAndEpoch leader = host.leader();
             if (!leader.isLeader(host.nodeId())) {
-                return answered(new Answer.NotLeading(leader.epoch(), host.leaderNode()));
+                return response(new ControllerResponse.NotLeading(leader.epoch(), host.leaderNode()));
             }
             Optional<CommandType<?, ?>> type = types.find(received.typeId());
             if (type.isEmpty()
                     || received.version() < 0
                     || received.version() > type.get().version()) {
-                return answered(unknown(received, type));
+                return response(unknown(received, type));
             }
             return run(type.get(), received, heartbeats);
         } catch (RuntimeException e) {
-            return answered(failure(e));
+            return response(failure(e));
         }
     }
 
-    private Answer unknown(Received received, Optional<CommandType<?, ?>> type) {
+    private ControllerResponse unknown(Received received, Optional<CommandType<?, ?>> type) {
         String name = type.map(known -> known.name() + ", number ").orElse("") + received.typeId();
-        return new Answer.UnknownCommand(
+        return new ControllerResponse.UnknownCommand(
                 type.map(CommandType::version).orElse((short) -1),
                 "Controller node " + host.nodeId() + " does not support version " + received.version()
                         + " of metadata command " + name + " because it runs an older version; upgrade that node");
@@ -85,9 +85,9 @@ public final class CommandService {
 
     private <Q, A> CompletableFuture<ByteBuffer> run(
             CommandType<Q, A> type, Received received, Consumer<BrokerHeartbeat> heartbeats) {
-        Q question = CommandCodec.question(type, received);
-        CompletableFuture<A> submitted = host.local().submit(type, question);
-        if (question instanceof BrokerHeartbeat heartbeat) {
+        Q request = CommandCodec.request(type, received);
+        CompletableFuture<A> submitted = host.local().submit(type, request);
+        if (request instanceof BrokerHeartbeat heartbeat) {
             heartbeats.accept(heartbeat);
         }
         return submitted
@@ -95,15 +95,15 @@ public final class CommandService {
                 .exceptionally(e -> CommandCodec.encode(failure(e)));
     }
 
-    private static Answer failure(Throwable error) {
-        Answer answer = Answer.of(error);
-        if (answer instanceof Answer.Failed failed && failed.kind() == ErrorKind.INTERNAL) {
+    private static ControllerResponse failure(Throwable error) {
+        ControllerResponse response = ControllerResponse.of(error);
+        if (response instanceof ControllerResponse.Failed failed && failed.kind() == ErrorKind.INTERNAL) {
             LOG.error("A metadata command from another node failed unexpectedly", error);
         }
-        return answer;
+        return response;
     }
 
-    private static CompletableFuture<ByteBuffer> answered(Answer answer) {
-        return CompletableFuture.completedFuture(CommandCodec.encode(answer));
+    private static CompletableFuture<ByteBuffer> response(ControllerResponse response) {
+        return CompletableFuture.completedFuture(CommandCodec.encode(response));
     }
 }

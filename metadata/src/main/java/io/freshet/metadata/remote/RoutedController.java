@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 public final class RoutedController implements ClusterController, AutoCloseable {
     private final CommandHost host;
     private final CommandRouting routing;
-    /** Those under way, oldest first. */
+    /** The in-flight calls, oldest first. */
     private final Set<CommandCall<?, ?>> calls = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final Counter sent;
@@ -40,14 +40,14 @@ public final class RoutedController implements ClusterController, AutoCloseable 
     }
 
     /**
-     * Tells that another node leads, or none, or that this one does and takes commands: what waits for a leader goes on at
-     * once. Any thread.
+     * Called when the leader changes or is lost, or when this node starts to accept commands as the leader. Calls that are waiting for a
+     * leader resume immediately. May be called from any thread.
      */
     public void onLeaderChange() {
         List.copyOf(calls).forEach(CommandCall::onLeaderChange);
     }
 
-    /** Fails what is under way, and closes the channels. */
+    /** Fails the in-flight calls and closes the channels. */
     @Override
     public void close() {
         isClosed = true;
@@ -57,7 +57,7 @@ public final class RoutedController implements ClusterController, AutoCloseable 
     }
 
     @Override
-    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
+    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
         if (isClosed) {
             return CompletableFuture.failedFuture(stopping());
         }
@@ -67,7 +67,7 @@ public final class RoutedController implements ClusterController, AutoCloseable 
                     calls.size() + " commands are already waiting for the metadata quorum leader; retry later"));
         }
         CommandCall<Q, A> call =
-                new CommandCall<>(this, host, type.isUrgent() ? routing.ofUrgent() : routing, type, question);
+                new CommandCall<>(this, host, type.isUrgent() ? routing.ofUrgent() : routing, type, request);
         calls.add(call);
         CompletableFuture<A> result = call.begin();
         if (isClosed) {

@@ -9,9 +9,9 @@ import io.freshet.metadata.Manifests;
 import io.freshet.metadata.RegistryView;
 import io.freshet.metadata.log.LogHistory;
 import io.freshet.metadata.record.EntryRecord;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.NextIdsRecord;
 import io.freshet.metadata.record.ObjectRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.RowsRecord;
 import io.freshet.metadata.record.TrimStreamRecord;
@@ -106,7 +106,7 @@ public final class ClusterState {
         return batchesRead.get();
     }
 
-    /** Differs from what it was when brokers, WALs or wishes for moves have changed since. */
+    /** Changes whenever brokers, WALs or pending reassignments change. */
     public long membersVersion() {
         return store.version(Table.MEMBERS) + store.version(Table.WALS) + store.version(Table.MOVE_WISHES);
     }
@@ -117,13 +117,13 @@ public final class ClusterState {
     }
 
     /** Which manifests are kept; null if this state is whole. */
-    public @Nullable Holdings holdings() {
-        return store.holdings();
+    public @Nullable ManifestCoverage coverage() {
+        return store.coverage();
     }
 
     /** A throw-away view for a controller: this state plus what it is about to append. */
     public Speculation speculate() {
-        if (store.holdings() != null) {
+        if (store.coverage() != null) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
                     "This node stores only part of the metadata state and cannot act as the controller");
@@ -132,9 +132,9 @@ public final class ClusterState {
     }
 
     /**
-     * Empties the tables if the log does not have the last record in them, as after one of both was restored from a backup: what is
-     * in them may have happened in another history. They are built anew from the log. Before anything is applied, and before the log
-     * takes new records, which could hide the difference.
+     * Clears the tables if the log lacks their last applied record, for example after either was restored from a backup, because they may
+     * reflect a different history. They are then rebuilt from the log. Must be called before anything is applied and before the log accepts
+     * new records, which could hide the divergence.
      */
     public void dropForeignTables() {
         OffsetAndEpoch applied = store.applied();
@@ -171,9 +171,9 @@ public final class ClusterState {
             return;
         }
         boolean isInTables = batch.lastOffset() <= store.appliedOffset();
-        Holdings holdings = store.holdings();
-        if (holdings != null) {
-            holdings.applying(batch.lastOffset());
+        ManifestCoverage coverage = store.coverage();
+        if (coverage != null) {
+            coverage.applying(batch.lastOffset());
         }
         ManifestView view = store.newView();
         boolean changed = false;
@@ -181,7 +181,7 @@ public final class ClusterState {
         NamedEntries next = entries;
         for (ApiMessageAndVersion entry : batch.records()) {
             ApiMessage change = entry.message();
-            if (!(change instanceof OwnRecord own)) {
+            if (!(change instanceof FreshetRecord own)) {
                 delta.replay(change);
             } else if (change instanceof EntryRecord named) {
                 next = next.with(named);
@@ -201,7 +201,7 @@ public final class ClusterState {
     }
 
     /** Whether the record changes nothing when the tables already contain it, and any later ones of these kinds. */
-    private static boolean isRepeatable(OwnRecord record) {
+    private static boolean isRepeatable(FreshetRecord record) {
         return record instanceof RemoveStreamRecord
                 || record instanceof TrimStreamRecord
                 || record instanceof ObjectRecord;
@@ -258,7 +258,7 @@ public final class ClusterState {
         records.accept(entry -> {
             if (entry.message() instanceof EntryRecord named) {
                 entries = entries.with(named);
-            } else if (entry.message() instanceof OwnRecord own) {
+            } else if (entry.message() instanceof FreshetRecord own) {
                 load(own, end.lastContainedOffset());
             } else {
                 delta.replay(entry.message());
@@ -277,7 +277,7 @@ public final class ClusterState {
         boolean hasRows = false;
         for (ApiMessageAndVersion entry : batch.records()) {
             ApiMessage change = entry.message();
-            if (!(change instanceof OwnRecord own)) {
+            if (!(change instanceof FreshetRecord own)) {
                 delta.replay(change);
                 continue;
             }
@@ -292,7 +292,7 @@ public final class ClusterState {
     }
 
     /** A restored record has lost its own offset, so it gets the last one of the restored log. */
-    private void load(OwnRecord own, long lastOffset) {
+    private void load(FreshetRecord own, long lastOffset) {
         if (own instanceof RowsRecord rows) {
             store.load(rows);
             return;
@@ -404,7 +404,7 @@ public final class ClusterState {
             for (ApiMessageAndVersion entry : records) {
                 if (entry.message() instanceof EntryRecord change) {
                     entries = entries.with(change);
-                } else if (entry.message() instanceof OwnRecord own) {
+                } else if (entry.message() instanceof FreshetRecord own) {
                     manifests.apply(own);
                 } else {
                     delta.replay(entry.message());

@@ -90,7 +90,7 @@ final class FrozenTables implements AutoCloseable {
 
     /** Hands every row of every table but META to {@code sink}, in key order; what is kept in part is left out. */
     void forEachRun(Consumer<RowsRecord> sink) {
-        if (store.holdings() != null) {
+        if (store.coverage() != null) {
             sink.accept(RowsRecord.partialMark());
         }
         for (Table table : SNAPSHOT_ORDER) {

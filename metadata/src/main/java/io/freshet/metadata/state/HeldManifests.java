@@ -3,9 +3,9 @@ package io.freshet.metadata.state;
 
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.record.ForgetObjectsRecord;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OmittedRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
@@ -22,21 +22,21 @@ import java.util.List;
  * nothing has to be looked up in the objects. Metadata thread.
  */
 final class HeldManifests {
-    private final Holdings holdings;
+    private final ManifestCoverage coverage;
     private final ManifestView view;
     private final ManifestRows manifests;
 
-    HeldManifests(Holdings holdings, ManifestView view, ManifestRows manifests) {
-        this.holdings = holdings;
+    HeldManifests(ManifestCoverage coverage, ManifestView view, ManifestRows manifests) {
+        this.coverage = coverage;
         this.view = view;
         this.manifests = manifests;
     }
 
     /** Whether the record is of a kind that is folded in here. */
-    boolean apply(OwnRecord change) {
-        if (change instanceof StreamRecord made) {
-            view.applyStream(made);
-            holdings.streamMade(made.streamId());
+    boolean apply(FreshetRecord change) {
+        if (change instanceof StreamRecord created) {
+            view.applyStream(created);
+            coverage.streamCreated(created.streamId());
         } else if (change instanceof RemoveStreamRecord removed) {
             applyRemove(removed);
         } else if (change instanceof ObjectRecord object) {
@@ -66,11 +66,11 @@ final class HeldManifests {
         if (stream == null) {
             return;
         }
-        if (holdings.isKept(streamId)) {
+        if (coverage.isKept(streamId)) {
             manifests.dropBefore(streamId, stream, Long.MAX_VALUE, new ArrayList<>());
         }
         view.forgetStream(streamId, stream);
-        holdings.streamRemoved(streamId);
+        coverage.streamRemoved(streamId);
     }
 
     private void applyObject(ObjectRecord object) {
@@ -113,10 +113,10 @@ final class HeldManifests {
         if (stream == null || trim.startOffset() <= stream.startOffset()) {
             return;
         }
-        ManifestLoad load = holdings.load(trim.streamId());
+        ManifestLoad load = coverage.load(trim.streamId());
         if (load != null) {
-            load.trimmed(holdings.applyingOffset(), trim.startOffset());
-        } else if (holdings.isKept(trim.streamId())) {
+            load.trimmed(coverage.applyingOffset(), trim.startOffset());
+        } else if (coverage.isKept(trim.streamId())) {
             stream = manifests.dropBefore(trim.streamId(), stream, trim.startOffset(), new ArrayList<>());
         }
         view.putStream(trim.streamId(), stream, trim.startOffset(), Math.max(stream.endOffset(), trim.startOffset()));
@@ -124,19 +124,19 @@ final class HeldManifests {
 
     /** Whether the segment's manifest is kept. If it is being loaded, the load records the change instead. */
     private boolean isInsertedHere(StreamSegment segment) {
-        ManifestLoad load = holdings.load(segment.streamId());
+        ManifestLoad load = coverage.load(segment.streamId());
         if (load != null) {
-            load.inserted(holdings.applyingOffset(), segment);
+            load.inserted(coverage.applyingOffset(), segment);
         }
-        return holdings.isKept(segment.streamId());
+        return coverage.isKept(segment.streamId());
     }
 
     /** As {@link #isInsertedHere}, for a removal. */
     private boolean isRemovedHere(RemovedSegment segment) {
-        ManifestLoad load = holdings.load(segment.streamId());
+        ManifestLoad load = coverage.load(segment.streamId());
         if (load != null) {
-            load.removed(holdings.applyingOffset(), segment.startOffset(), segment.objectId());
+            load.removed(coverage.applyingOffset(), segment.startOffset(), segment.objectId());
         }
-        return holdings.isKept(segment.streamId());
+        return coverage.isKept(segment.streamId());
     }
 }

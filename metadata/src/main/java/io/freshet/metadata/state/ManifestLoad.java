@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One stream's manifest on its way from the leader to a node that begins to lead the stream: pages, each of which is the fold of the
- * log up to an offset of its own, and the changes that this node has applied meanwhile. A change counts for the rows of a
- * page only if it comes after that page's offset. Used by the metadata thread alone.
+ * A manifest that the stream's new leader is fetching from the quorum leader. It consists of pages, each reflecting the log up to its own
+ * offset, and the changes that this node has applied in the meantime. A change applies to the rows of a page only if it comes after that
+ * page's offset. Confined to the metadata thread.
  */
 public final class ManifestLoad {
     private final long streamId;
@@ -27,7 +27,7 @@ public final class ManifestLoad {
     private boolean hasAllPages;
     private long newestPage;
 
-    /** @param sinceOffset changes after this offset will be told; pages must not be older */
+    /** @param sinceOffset the load is notified of changes after this offset; pages must not be older */
     ManifestLoad(long streamId, long sinceOffset) {
         this.streamId = streamId;
         this.sinceOffset = sinceOffset;
@@ -49,7 +49,7 @@ public final class ManifestLoad {
         return streamId;
     }
 
-    /** Pages must be the fold of the log up to at least here. */
+    /** The minimum log offset that pages must reflect. */
     public long sinceOffset() {
         return sinceOffset;
     }
@@ -109,7 +109,7 @@ public final class ManifestLoad {
         changes.add(new Trimmed(offset, newStartOffset));
     }
 
-    /** The manifest as of the last change that was told, which must not be before {@link #readableAt()}. */
+    /** The manifest as of the last reported change, which must not be before {@link #readableAt()}. */
     Collection<StreamSegment> finish() {
         if (!hasAllPages) {
             throw new FreshetException(

@@ -46,10 +46,10 @@ public final class ManifestStore implements AutoCloseable {
     private static final int APPLIED_BYTES = 14;
 
     private final RocksTables tables;
-    private final RowCounting counting;
+    private final RowCounter counting;
     private final RecentRows recent = new RecentRows();
     private final AtomicLongArray versions = new AtomicLongArray(Table.ALL.length);
-    private final @Nullable Holdings holdings;
+    private final @Nullable ManifestCoverage coverage;
     private volatile OffsetAndEpoch applied;
 
     /** A copy for metrics, which may also be read during and after {@link #close()}. */
@@ -57,8 +57,8 @@ public final class ManifestStore implements AutoCloseable {
 
     private ManifestStore(RocksTables tables, boolean isPartial) {
         this.tables = tables;
-        counting = new RowCounting(this, tables);
-        holdings = isPartial ? new Holdings(this) : null;
+        counting = new RowCounter(this, tables);
+        coverage = isPartial ? new ManifestCoverage(this) : null;
         objectTotals = readObjectTotals();
         byte[] stored = read(Table.META, APPLIED);
         applied = stored == null ? NOTHING : decodeApplied(Rows.open(stored));
@@ -74,14 +74,14 @@ public final class ManifestStore implements AutoCloseable {
     }
 
     /**
-     * The same for a store that keeps neither OBJECTS nor RETIRED, and of MANIFESTS only those that its {@link #holdings()}
-     * say, none at first. Any use of what it does not keep fails. It must not share its directory with a store that keeps all.
+     * Opens a partial store. It keeps neither OBJECTS nor RETIRED, and only the MANIFESTS in its {@link #coverage()}, which is initially
+     * empty. Access to anything else fails. It must not share a directory with a complete store.
      */
     public static ManifestStore openPartial(Path directory, String clusterId) {
         return open(directory, clusterId, true);
     }
 
-    /** Deletes the database in {@code directory}, which nobody has open; nothing if there is none. */
+    /** Deletes the database in {@code directory} if it exists. The database must not be open. */
     public static void delete(Path directory) {
         try {
             RocksTables.delete(directory);
@@ -159,12 +159,12 @@ public final class ManifestStore implements AutoCloseable {
     }
 
     /** Which manifests are kept; null if all are, and all other tables too. */
-    public @Nullable Holdings holdings() {
-        return holdings;
+    public @Nullable ManifestCoverage coverage() {
+        return coverage;
     }
 
     private boolean keeps(Table table) {
-        return holdings == null || (table != Table.OBJECTS && table != Table.RETIRED);
+        return coverage == null || (table != Table.OBJECTS && table != Table.RETIRED);
     }
 
     /** False for a table that is created by its first write, until then. */
@@ -174,10 +174,10 @@ public final class ManifestStore implements AutoCloseable {
 
     /** Whether every row of the table is kept. */
     boolean isWhole(Table table) {
-        return keeps(table) && (holdings == null || table != Table.MANIFESTS);
+        return keeps(table) && (coverage == null || table != Table.MANIFESTS);
     }
 
-    /** A question about rows that are not kept must never be answered: a "no" would be taken for the quorum's. */
+    /** A query for rows that are not kept must fail, because an empty result would be mistaken for the quorum's state. */
     void require(Table table) {
         if (!keeps(table)) {
             throw new FreshetException(
@@ -204,8 +204,8 @@ public final class ManifestStore implements AutoCloseable {
     /** Empties every table and forgets the applied offset, before a snapshot is loaded or another log is followed. */
     public void clear() {
         recent.clear();
-        if (holdings != null) {
-            holdings.forget();
+        if (coverage != null) {
+            coverage.forget();
         }
         tables.write(batch -> {
             for (Table table : Table.ALL) {
@@ -274,7 +274,7 @@ public final class ManifestStore implements AutoCloseable {
     }
 
     private void requireMayLoadPartial() {
-        if (holdings == null) {
+        if (coverage == null) {
             throw partialDirectory("snapshot");
         }
     }

@@ -6,14 +6,14 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.SegmentReplacement.NewObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.record.ForgetObjectsRecord;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.LaneChangedRecord;
 import io.freshet.metadata.record.MemberRecord;
-import io.freshet.metadata.record.MoveWishRecord;
 import io.freshet.metadata.record.NextIdsRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OmittedRecord;
 import io.freshet.metadata.record.OpenWalRecord;
-import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RecipientRecord;
 import io.freshet.metadata.record.RegistryRecord;
@@ -57,8 +57,8 @@ public final class ManifestView {
         this.manifests = new ManifestRows(rows);
         this.wals = new WalView(rows);
         this.members = new MemberView(rows);
-        Holdings holdings = store.holdings();
-        this.held = holdings == null ? null : new HeldManifests(holdings, this, manifests);
+        ManifestCoverage coverage = store.coverage();
+        this.held = coverage == null ? null : new HeldManifests(coverage, this, manifests);
     }
 
     /** The S3 WALs. */
@@ -66,7 +66,7 @@ public final class ManifestView {
         return wals;
     }
 
-    /** Brokers, and the moves that are wished for. */
+    /** The brokers and pending reassignments. */
     public MemberView members() {
         return members;
     }
@@ -166,17 +166,17 @@ public final class ManifestView {
     }
 
     /** Applies a record that has no offset yet, and so comes after all others. */
-    public void apply(OwnRecord change) {
+    public void apply(FreshetRecord change) {
         apply(change, Long.MAX_VALUE);
     }
 
     /** Applies a record of the batch that ends at {@code batchOffset}. */
-    void apply(OwnRecord change, long batchOffset) {
+    void apply(FreshetRecord change, long batchOffset) {
         if (held != null && held.apply(change)) {
             return;
         }
-        if (change instanceof StreamRecord made) {
-            applyStream(made);
+        if (change instanceof StreamRecord created) {
+            applyStream(created);
         } else if (change instanceof RemoveStreamRecord removed) {
             applyRemove(removed);
         } else if (change instanceof ObjectRecord object) {
@@ -201,8 +201,8 @@ public final class ManifestView {
             wals.apply(retired);
         } else if (change instanceof MemberRecord member) {
             members.apply(member);
-        } else if (change instanceof MoveWishRecord wish) {
-            members.apply(wish);
+        } else if (change instanceof PendingReassignmentRecord reassignment) {
+            members.apply(reassignment);
         } else if (change instanceof LaneChangedRecord changed) {
             members.apply(changed, batchOffset);
         } else if (change instanceof RegistryRecord registered) {
@@ -226,13 +226,13 @@ public final class ManifestView {
         rows.clear();
     }
 
-    void applyStream(StreamRecord made) {
+    void applyStream(StreamRecord created) {
         put(
                 Table.STREAMS,
-                Rows.key(made.streamId()),
-                new Rows.Stream(made.topicId(), made.partition(), 0, 0, StreamCounters.NONE).encode());
-        put(Table.PARTITIONS, Rows.key(made.topicId(), made.partition()), Rows.encodeId(made.streamId()));
-        raiseNextIds(made.streamId() + 1, 0);
+                Rows.key(created.streamId()),
+                new Rows.Stream(created.topicId(), created.partition(), 0, 0, StreamCounters.NONE).encode());
+        put(Table.PARTITIONS, Rows.key(created.topicId(), created.partition()), Rows.encodeId(created.streamId()));
+        raiseNextIds(created.streamId() + 1, 0);
     }
 
     private void applyRemove(RemoveStreamRecord removed) {

@@ -2,10 +2,10 @@
 package io.freshet.metadata.state;
 
 import io.freshet.metadata.MemberState;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.record.LaneChangedRecord;
 import io.freshet.metadata.record.MemberRecord;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -36,17 +36,19 @@ public final class MemberView {
         return found;
     }
 
-    /** Where a partition is to move; {@link MoveWish#NONE} if it is to stay. */
-    public int wishedOwner(Uuid topicId, int partition) {
+    /** Where a partition is to move; {@link PendingReassignment#NONE} if it is to stay. */
+    public int pendingOwner(Uuid topicId, int partition) {
         byte[] key = Rows.key(topicId, partition);
         byte[] value = rows.get(Table.MOVE_WISHES, key);
-        return value == null ? MoveWish.NONE : Rows.decodeWish(key, value).targetBrokerId();
+        return value == null
+                ? PendingReassignment.NONE
+                : Rows.decodeReassignment(key, value).targetBrokerId();
     }
 
-    /** All moves that are wished for, in order of topic id and partition. */
-    public List<MoveWish> wishes() {
-        List<MoveWish> found = new ArrayList<>();
-        rows.scan(Table.MOVE_WISHES, new byte[0], (key, value) -> found.add(Rows.decodeWish(key, value)));
+    /** All pending reassignments, ordered by topic id and partition. */
+    public List<PendingReassignment> pendingReassignments() {
+        List<PendingReassignment> found = new ArrayList<>();
+        rows.scan(Table.MOVE_WISHES, new byte[0], (key, value) -> found.add(Rows.decodeReassignment(key, value)));
         return found;
     }
 
@@ -61,13 +63,13 @@ public final class MemberView {
         rows.put(Table.MEMBERS, Rows.key(member.brokerId()), Rows.encodeMember(member));
     }
 
-    void apply(MoveWishRecord change) {
-        MoveWish wish = change.wish();
-        byte[] key = Rows.key(wish.topicId(), wish.partition());
-        if (wish.targetBrokerId() == MoveWish.NONE) {
+    void apply(PendingReassignmentRecord change) {
+        PendingReassignment reassignment = change.reassignment();
+        byte[] key = Rows.key(reassignment.topicId(), reassignment.partition());
+        if (reassignment.targetBrokerId() == PendingReassignment.NONE) {
             rows.delete(Table.MOVE_WISHES, key);
         } else if (rows.get(Table.PARTITIONS, key) != null) {
-            rows.put(Table.MOVE_WISHES, key, Rows.encodeWishTarget(wish.targetBrokerId()));
+            rows.put(Table.MOVE_WISHES, key, Rows.encodeReassignmentTarget(reassignment.targetBrokerId()));
         }
     }
 
@@ -77,9 +79,9 @@ public final class MemberView {
 
     /** The partition is gone. */
     void forget(Uuid topicId, int partition) {
-        byte[] wish = Rows.key(topicId, partition);
-        if (rows.get(Table.MOVE_WISHES, wish) != null) {
-            rows.delete(Table.MOVE_WISHES, wish);
+        byte[] reassignment = Rows.key(topicId, partition);
+        if (rows.get(Table.MOVE_WISHES, reassignment) != null) {
+            rows.delete(Table.MOVE_WISHES, reassignment);
         }
         if (laneChangeOffset(topicId) >= 0) {
             rows.delete(Table.LANE_CHANGES, Rows.key(topicId));

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that were read or written last, so that a command's rows are read from the store once and not again when it is
- * applied. Each key has one place, where it gives way to the next one. Streams are kept as they are written, since the next
- * upload needs them; other rows only after somebody has asked for them. Every write passes through here. Metadata thread.
+ * Caches recently read or written rows, so that a command's rows are not read from the store again when it is applied. Each key maps to one
+ * position, and a colliding key evicts it. Stream rows are cached on write, because the next upload needs them; other rows only after they
+ * have been read. Every write passes through this cache. Confined to the metadata thread.
  */
 final class RecentRows {
     /** Streams are numbered one by one, so as many fit; some 20 MiB of heap when all are in use. */
@@ -31,7 +31,7 @@ final class RecentRows {
         tables.put(Table.OBJECTS, new Places(MAX_OTHERS));
     }
 
-    /** A copy of a row that is known to be there; null says nothing. */
+    /** Returns a copy of a cached row. Null does not imply that the row is absent from the store. */
     byte @Nullable [] get(Table table, byte[] key) {
         Places places = tables.get(table);
         return places == null ? null : places.get(key);

@@ -34,7 +34,7 @@ final class RocksTables implements AutoCloseable {
     /** Of all tables together. */
     private static final long CACHE_BYTES = 64L << 20;
 
-    /** Files go to the disk in such pieces while they are written, so that no flush of the metadata log waits for much. */
+    /** Files are synced in chunks of this size as they are written, to limit the delay of metadata log flushes. */
     private static final long SYNC_BYTES = 1L << 20;
 
     /** So much of all tables together is in memory only, at most: what a restart after a crash reads from the metadata log again. */
@@ -108,7 +108,7 @@ final class RocksTables implements AutoCloseable {
         return new RocksTables(directory);
     }
 
-    /** Deletes the database in {@code directory}, which nobody has open; nothing if there is none. */
+    /** Deletes the database in {@code directory} if it exists. The database must not be open. */
     static void delete(Path directory) throws RocksDBException {
         if (!Files.exists(directory)) {
             return;
@@ -149,7 +149,7 @@ final class RocksTables implements AutoCloseable {
         }
     }
 
-    /** Runs {@code call} while the database stays open; what RocksDB says against it becomes CORRUPT. */
+    /** Runs {@code call} while keeping the database open. RocksDB errors are converted to CORRUPT. */
     <T extends @Nullable Object> T call(Call<T> call) {
         enter();
         try {

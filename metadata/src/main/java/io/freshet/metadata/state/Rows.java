@@ -7,7 +7,7 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MemberState;
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.record.PlaceWalRecord;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ final class Rows {
 
     private Rows() {}
 
-    /** A stream as stored: what Kafka's partition record does not say. */
+    /** The stored fields of a stream that are not in Kafka's partition record. */
     record Stream(Uuid topicId, int partition, long startOffset, long endOffset, StreamCounters counters) {
         Stream with(StreamCounters others) {
             return new Stream(topicId, partition, startOffset, endOffset, others);
@@ -166,15 +166,15 @@ final class Rows {
                 WalLanes.ofEntries(lanes));
     }
 
-    static MoveWish decodeWish(byte[] key, byte[] value) {
+    static PendingReassignment decodeReassignment(byte[] key, byte[] value) {
         ByteBuffer keyIn = ByteBuffer.wrap(key);
-        return new MoveWish(
+        return new PendingReassignment(
                 new Uuid(keyIn.getLong(), keyIn.getLong()),
                 keyIn.getInt(),
                 open(value).getInt());
     }
 
-    static byte[] encodeWishTarget(int brokerId) {
+    static byte[] encodeReassignmentTarget(int brokerId) {
         return ByteBuffer.allocate(5).put(VERSION).putInt(brokerId).array();
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
-/** What one instant of the state says of manifests and objects, for other nodes. Used by one thread; close it. */
+/** A snapshot of manifests and objects for queries from other nodes. Used by one thread; must be closed. */
 public final class StateReads implements AutoCloseable {
     private final long appliedOffset;
     private final FrozenTables tables;
@@ -26,7 +26,7 @@ public final class StateReads implements AutoCloseable {
         this.tables = tables;
     }
 
-    /** Answers for the first streams of {@code query}, until there are enough segments; for one stream at least. */
+    /** Returns pages for the first streams of {@code query} until the segment limit is reached, and for at least one stream. */
     public ManifestPages manifests(ManifestQuery query) {
         List<Page> pages = new ArrayList<>();
         tables.scan(Table.MANIFESTS, rows -> {

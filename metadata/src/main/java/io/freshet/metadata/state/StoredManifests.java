@@ -10,8 +10,8 @@ import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.MemberState;
-import io.freshet.metadata.MoveWish;
 import io.freshet.metadata.ObjectState;
+import io.freshet.metadata.PendingReassignment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,13 +122,13 @@ final class StoredManifests implements Manifests {
     }
 
     private <T> T whileKept(long streamId, Supplier<T> read) {
-        Holdings holdings = store.holdings();
-        if (holdings == null) {
+        ManifestCoverage coverage = store.coverage();
+        if (coverage == null) {
             return read.get();
         }
-        Object mark = holdings.requireKept(streamId);
+        Object mark = coverage.requireKept(streamId);
         T result = read.get();
-        holdings.requireStillKept(streamId, mark);
+        coverage.requireStillKept(streamId, mark);
         return result;
     }
 
@@ -207,7 +207,7 @@ final class StoredManifests implements Manifests {
                 .toList();
     }
 
-    /** An owner that has registered anew seals its older WALs itself when it starts. */
+    /** An owner that has re-registered seals its own older WALs at startup. */
     private boolean isGone(int brokerId, @Nullable MemberState owner) {
         return owner == null ? image.get().cluster().broker(brokerId) == null : owner.hasEnded();
     }
@@ -231,18 +231,18 @@ final class StoredManifests implements Manifests {
     }
 
     @Override
-    public List<MoveWish> wishes() {
-        List<MoveWish> found = new ArrayList<>();
+    public List<PendingReassignment> pendingReassignments() {
+        List<PendingReassignment> found = new ArrayList<>();
         store.scan(Table.MOVE_WISHES, rows -> {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-                found.add(Rows.decodeWish(rows.key(), rows.value()));
+                found.add(Rows.decodeReassignment(rows.key(), rows.value()));
             }
         });
         return found;
     }
 
     @Override
-    public long wishesVersion() {
+    public long reassignmentsVersion() {
         return store.version(Table.MOVE_WISHES);
     }
 

@@ -22,7 +22,7 @@ final class TableChanges {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** As they were made: commands name streams in order, so most of them are sorted. */
-    private final List<Change> made = new ArrayList<>();
+    private final List<Change> created = new ArrayList<>();
 
     /** Open addressing; a power of two, at most half of it in use. */
     private @Nullable Change[] slots = new Change[FIRST_SLOTS];
@@ -47,7 +47,7 @@ final class TableChanges {
     }
 
     int size() {
-        return made.size();
+        return created.size();
     }
 
     void put(byte[] key, byte[] value) {
@@ -57,7 +57,7 @@ final class TableChanges {
         if (known == null) {
             Change change = new Change(key, hash, value);
             slots[slot] = change;
-            made.add(change);
+            created.add(change);
             grow();
         } else {
             known.value = value;
@@ -95,11 +95,11 @@ final class TableChanges {
     }
 
     private void grow() {
-        if (2 * made.size() <= slots.length) {
+        if (2 * created.size() <= slots.length) {
             return;
         }
         slots = new Change[2 * slots.length];
-        for (Change change : made) {
+        for (Change change : created) {
             slots[slotOf(change.key, change.hash)] = change;
         }
     }
@@ -109,7 +109,7 @@ final class TableChanges {
         TreeMap<byte[], byte[]> kept = ordered;
         if (kept == null) {
             kept = new TreeMap<>(Arrays::compareUnsigned);
-            for (Change change : made) {
+            for (Change change : created) {
                 kept.put(change.key, change.value);
             }
             ordered = kept;
@@ -119,7 +119,7 @@ final class TableChanges {
 
     /** The same once, for a sink that changes nothing. */
     <E extends Exception> void forEachInOrder(Sink<E> sink) throws E {
-        List<Change> sorted = new ArrayList<>(made);
+        List<Change> sorted = new ArrayList<>(created);
         sorted.sort(BY_KEY);
         for (Change change : sorted) {
             sink.take(change.key, change.value);

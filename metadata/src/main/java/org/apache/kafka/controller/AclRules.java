@@ -8,16 +8,16 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** A bridge to Kafka's rules for ACLs, which are package-private. */
 public final class AclRules {
     /** The most ACLs that one request may add or take away. */
-    public static final int MOST_AT_ONCE = QuorumController.MAX_RECORDS_PER_USER_OP;
+    public static final int MAX_AT_ONCE = QuorumController.MAX_RECORDS_PER_USER_OP;
 
     private AclRules() {}
 
-    /** Throws an ApiException that says what is wrong with an ACL that is to be made. */
+    /** Validates a new ACL; throws an ApiException that describes the problem. */
     public static void check(AclBinding acl, MetadataVersion version) {
         AclControlManager.validateNewAcl(acl, version.isCidrAclSupported());
     }
 
-    /** Throws an ApiException that says what is wrong with a filter of ACLs that are to go. */
+    /** Validates an ACL deletion filter; throws an ApiException that describes the problem. */
     public static void check(AclBindingFilter filter) {
         AclControlManager.validateFilter(filter);
     }

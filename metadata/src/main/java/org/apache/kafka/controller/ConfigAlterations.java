@@ -53,7 +53,7 @@ public final class ConfigAlterations {
                 .build();
     }
 
-    /** Tells a resource's present values. */
+    /** Loads the current values of a resource. */
     public void present(ConfigResource resource, Map<String, String> values) {
         values.forEach((name, value) -> rules.replay(new ConfigRecord()
                 .setResourceType(resource.type().id())
@@ -74,6 +74,6 @@ public final class ConfigAlterations {
         return new Altered(result.records(), result.response());
     }
 
-    /** Records of the resources that were accepted, and every resource's answer. */
-    public record Altered(List<ApiMessageAndVersion> records, Map<ConfigResource, ApiError> answers) {}
+    /** The records for the accepted resources, and the result for every resource. */
+    public record Altered(List<ApiMessageAndVersion> records, Map<ConfigResource, ApiError> responses) {}
 }

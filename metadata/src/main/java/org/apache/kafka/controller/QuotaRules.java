@@ -17,13 +17,13 @@ public final class QuotaRules {
     private QuotaRules() {}
 
     /**
-     * What a change of quotas comes to.
+     * The result of a quota change.
      *
-     * @param records to be written; none for entities that were refused
+     * @param records the records to write; none for rejected entities
      */
     public record Change(List<ApiMessageAndVersion> records, Map<ClientQuotaEntity, ApiError> outcomes) {}
 
-    /** Judges each entity's alteration by itself. */
+    /** Evaluates each entity's alteration independently. */
     public static Change change(ClientQuotasImage present, Collection<ClientQuotaAlteration> alterations) {
         ClientQuotaControlManager manager = new ClientQuotaControlManager.Builder().build();
         present.entities()

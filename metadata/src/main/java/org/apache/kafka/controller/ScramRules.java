@@ -9,13 +9,13 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /**
- * A bridge to Kafka's rules for SCRAM credentials, whose builder is package-private: made for one command, told of the credentials that the
- * command wants to delete, asked once, thrown away. Not thread-safe.
+ * A bridge to Kafka's rules for SCRAM credentials, whose builder is package-private. An instance serves one command: it is loaded with the
+ * credentials to delete, called once and discarded. Not thread-safe.
  */
 public final class ScramRules {
     private final ScramControlManager rules = new ScramControlManager.Builder().build();
 
-    /** Tells that a credential is there. */
+    /** Loads an existing credential. */
     public void present(UserScramCredentialRecord credential) {
         rules.replay(credential);
     }
@@ -25,6 +25,6 @@ public final class ScramRules {
         return new Altered(result.records(), result.response());
     }
 
-    /** Records of the users that were accepted, and every user's answer. */
-    public record Altered(List<ApiMessageAndVersion> records, AlterUserScramCredentialsResponseData answer) {}
+    /** The records for the accepted users, and the result for every user. */
+    public record Altered(List<ApiMessageAndVersion> records, AlterUserScramCredentialsResponseData response) {}
 }

@@ -20,8 +20,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bridge to Kafka's rules for delegation tokens, whose builder is package-private: made for one command, told of the token that the
- * command is about, asked once, thrown away. Not thread-safe.
+ * A bridge to Kafka's rules for delegation tokens, whose builder is package-private. An instance serves one command: it is loaded with the
+ * affected token, called once and discarded. Not thread-safe.
  */
 public final class TokenRules {
     private final DelegationTokenCache present = new DelegationTokenCache(Set.of());
@@ -37,33 +37,33 @@ public final class TokenRules {
                 .build();
     }
 
-    /** Tells that a token is there. */
+    /** Loads an existing token. */
     public void present(DelegationToken token) {
         present.updateCache(token, Map.of());
     }
 
-    public Answered<CreateDelegationTokenResponseData> create(
+    public Result<CreateDelegationTokenResponseData> create(
             KafkaPrincipal requester, CreateDelegationTokenRequestData request, MetadataVersion version) {
-        return Answered.of(rules.createDelegationToken(context(requester), request, version));
+        return Result.of(rules.createDelegationToken(context(requester), request, version));
     }
 
-    public Answered<RenewDelegationTokenResponseData> renew(
+    public Result<RenewDelegationTokenResponseData> renew(
             KafkaPrincipal requester, RenewDelegationTokenRequestData request, MetadataVersion version) {
-        return Answered.of(rules.renewDelegationToken(context(requester), request, version));
+        return Result.of(rules.renewDelegationToken(context(requester), request, version));
     }
 
-    public Answered<ExpireDelegationTokenResponseData> expire(
+    public Result<ExpireDelegationTokenResponseData> expire(
             KafkaPrincipal requester, ExpireDelegationTokenRequestData request, MetadataVersion version) {
-        return Answered.of(rules.expireDelegationToken(context(requester), request, version));
+        return Result.of(rules.expireDelegationToken(context(requester), request, version));
     }
 
     private static ControllerRequestContext context(KafkaPrincipal requester) {
         return new ControllerRequestContext(new RequestHeaderData(), requester, OptionalLong.empty());
     }
 
-    public record Answered<T>(List<ApiMessageAndVersion> records, T answer) {
-        private static <T> Answered<T> of(ControllerResult<T> result) {
-            return new Answered<>(result.records(), result.response());
+    public record Result<T>(List<ApiMessageAndVersion> records, T response) {
+        private static <T> Result<T> of(ControllerResult<T> result) {
+            return new Result<>(result.records(), result.response());
         }
     }
 }

@@ -314,8 +314,8 @@ class BalancePlannerTest {
         }
     }
 
-    private static Evenness sums(ClusterLoad cluster, List<Broker> brokers) {
-        Evenness sums = new Evenness(brokers, TOLERANCE);
+    private static BalanceScore sums(ClusterLoad cluster, List<Broker> brokers) {
+        BalanceScore sums = new BalanceScore(brokers, TOLERANCE);
         for (Led led : cluster.partitions()) {
             IntStream.range(0, brokers.size())
                     .filter(i -> brokers.get(i).id() == led.leader())
@@ -327,7 +327,7 @@ class BalancePlannerTest {
 
     private static double uneven(ClusterLoad cluster) {
         List<Broker> brokers = takingPart(cluster);
-        Evenness sums = sums(cluster, brokers);
+        BalanceScore sums = sums(cluster, brokers);
         return sums.unevenness();
     }
 
@@ -338,7 +338,7 @@ class BalancePlannerTest {
     /** Tried by brute force: no move of one partition, for a broker that is out, gains anything worth mentioning. */
     private static void requireNoBetterMove(ClusterLoad cluster, long seed) {
         List<Broker> brokers = takingPart(cluster);
-        Evenness sums = sums(cluster, brokers);
+        BalanceScore sums = sums(cluster, brokers);
         double before = sums.unevenness();
         for (Led led : cluster.partitions()) {
             for (int from = 0; from < brokers.size(); from++) {

@@ -62,7 +62,7 @@ class AbsentBrokersTest implements Clock {
         store = ManifestStore.open(directory, "cluster");
         state = new ClusterState(store);
         queue = new CommandQueue(log, state, Runnable::run, this, new SimpleMeterRegistry());
-        Inputs inputs = new Inputs(
+        CommandInputs inputs = new CommandInputs(
                 this,
                 new Random(1)::nextLong,
                 1,
@@ -82,7 +82,7 @@ class AbsentBrokersTest implements Clock {
                         new ApiMessageAndVersion(level, (short) 0),
                         FreshetVersion.record(FreshetVersion.SUPPORTED.newest())));
         queue.onLeaderChange(log.leaderAndEpoch());
-        controller.upkeep().onLeaderChange(state, OptionalLong.empty());
+        controller.maintenance().onLeaderChange(state, OptionalLong.empty());
         join(1, "s3");
     }
 
@@ -207,12 +207,12 @@ class AbsentBrokersTest implements Clock {
 
     private void pass(long ms) {
         for (long passed = 0; passed < ms; passed += 500) {
-            for (int tick = 0; tick < 500 / Upkeep.TICK_MS; tick++) {
-                nowMs += Upkeep.TICK_MS;
-                controller.upkeep().tickTimers();
+            for (int tick = 0; tick < 500 / ControllerMaintenance.TICK_MS; tick++) {
+                nowMs += ControllerMaintenance.TICK_MS;
+                controller.maintenance().tickTimers();
             }
             running.values().forEach(heartbeat -> commit(controller.heartbeat(heartbeat)));
-            controller.upkeep().tick(state);
+            controller.maintenance().tick(state);
             commit(CompletableFuture.completedFuture(true));
         }
     }

@@ -20,7 +20,7 @@ class ActiveControllerTest {
         try (ManifestStore store = ManifestStore.open(directory, "cluster")) {
             CommandQueue queue = new CommandQueue(
                     new HeldLog(), new ClusterState(store), Runnable::run, Clock.system(), new SimpleMeterRegistry());
-            Inputs inputs = new Inputs(
+            CommandInputs inputs = new CommandInputs(
                     Clock.system(),
                     () -> 1,
                     1,

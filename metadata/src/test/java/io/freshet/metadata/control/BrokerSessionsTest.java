@@ -52,9 +52,9 @@ class BrokerSessionsTest {
 
     @Test
     void theSilenceBeforeTheElectionCounts() {
-        long heardAtNs = clock.nanoTime();
+        long lastContactNs = clock.nanoTime();
         pass(1_500);
-        sessions.begin(PRESENT, OptionalLong.of(heardAtNs));
+        sessions.begin(PRESENT, OptionalLong.of(lastContactNs));
         assertThat(isOver(2)).isFalse();
         assertThat(endsAfterMs(1)).isEqualTo(SESSION_MS - 1_500);
         assertThat(isOver(2)).isTrue();
@@ -62,17 +62,17 @@ class BrokerSessionsTest {
 
     @Test
     void afterAnOutageEverybodyHasAFullSession() {
-        long heardAtNs = clock.nanoTime();
+        long lastContactNs = clock.nanoTime();
         pass(2 * SESSION_MS + 1);
-        sessions.begin(PRESENT, OptionalLong.of(heardAtNs));
+        sessions.begin(PRESENT, OptionalLong.of(lastContactNs));
         assertThat(endsAfterMs(1)).isEqualTo(SESSION_MS);
     }
 
     @Test
     void everybodyHasATurnToBeHeardOf() {
-        long heardAtNs = clock.nanoTime();
+        long lastContactNs = clock.nanoTime();
         pass(2 * SESSION_MS);
-        sessions.begin(PRESENT, OptionalLong.of(heardAtNs));
+        sessions.begin(PRESENT, OptionalLong.of(lastContactNs));
         pass(SESSION_MS / 4);
         assertThat(isOver(1)).isFalse();
         sessions.renew(1, EPOCH);
@@ -82,9 +82,9 @@ class BrokerSessionsTest {
 
     @Test
     void registrationsAfterTheElectionHaveAFullSession() {
-        long heardAtNs = clock.nanoTime();
+        long lastContactNs = clock.nanoTime();
         pass(2 * SESSION_MS);
-        sessions.begin(List.of(registration(1, EPOCH - 1)), OptionalLong.of(heardAtNs));
+        sessions.begin(List.of(registration(1, EPOCH - 1)), OptionalLong.of(lastContactNs));
         assertThat(endsAfterMs(1)).isEqualTo(SESSION_MS);
         assertThat(endsAfterMs(2)).isEqualTo(SESSION_MS);
     }

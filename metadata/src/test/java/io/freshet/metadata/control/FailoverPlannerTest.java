@@ -3,8 +3,8 @@ package io.freshet.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.metadata.MoveWish;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,8 +39,8 @@ class FailoverPlannerTest {
     /** A cluster drawn from one seed. */
     private static final class Drawn {
         final Random random;
-        final Map<Integer, Standing> standings = new TreeMap<>();
-        final Map<String, Integer> wishes = new HashMap<>();
+        final Map<Integer, BrokerEligibility> standings = new TreeMap<>();
+        final Map<String, Integer> pendingReassignments = new HashMap<>();
         final Set<Uuid> laneChanges = new HashSet<>();
         MetadataImage image;
 
@@ -61,7 +61,7 @@ class FailoverPlannerTest {
             image = apply(MetadataImage.EMPTY, records);
         }
 
-        private Standing drawStanding(int id) {
+        private BrokerEligibility drawStanding(int id) {
             boolean isGone = random.nextInt(3) == 0;
             boolean isServing = !isGone && random.nextInt(5) > 0;
             boolean isStopping = isServing && random.nextInt(6) == 0;
@@ -75,7 +75,7 @@ class FailoverPlannerTest {
                     List.of("express", "s3"),
                     List.of("block", "express"),
                     List.of("express", "block"));
-            return new Standing(
+            return new BrokerEligibility(
                     id,
                     null,
                     isGone,
@@ -115,7 +115,7 @@ class FailoverPlannerTest {
                         .setLeaderEpoch(random.nextInt(10))
                         .setPartitionEpoch(3));
                 if (random.nextInt(20) == 0) {
-                    wishes.put(id + "-" + partition, 1 + random.nextInt(brokers));
+                    pendingReassignments.put(id + "-" + partition, 1 + random.nextInt(brokers));
                 }
             }
         }
@@ -124,7 +124,8 @@ class FailoverPlannerTest {
             return new FailoverPlanner(
                             image,
                             standings,
-                            (topic, partition) -> wishes.getOrDefault(topic + "-" + partition, MoveWish.NONE),
+                            (topic, partition) -> pendingReassignments.getOrDefault(
+                                    topic + "-" + partition, PendingReassignment.NONE),
                             topic -> laneChanges.contains(topic) ? CHANGE_OFFSET : -1,
                             maxBytes)
                     .plan();
@@ -133,8 +134,9 @@ class FailoverPlannerTest {
         void apply(List<ApiMessageAndVersion> records) {
             List<ApiMessage> kafkas = new ArrayList<>();
             for (ApiMessageAndVersion entry : records) {
-                if (entry.message() instanceof MoveWishRecord done) {
-                    wishes.remove(done.wish().topicId() + "-" + done.wish().partition());
+                if (entry.message() instanceof PendingReassignmentRecord done) {
+                    pendingReassignments.remove(done.reassignment().topicId() + "-"
+                            + done.reassignment().partition());
                 } else {
                     kafkas.add(entry.message());
                 }
@@ -150,7 +152,7 @@ class FailoverPlannerTest {
 
         /** Whether the partition's leader left nothing that only it can read; written differently from the code under test. */
         boolean isFree(String topic, Uuid id, int leader) {
-            Standing broker = Objects.requireNonNull(standings.get(leader));
+            BrokerEligibility broker = Objects.requireNonNull(standings.get(leader));
             if (!broker.isGone() || broker.hasOpenWal()) {
                 return false;
             }
@@ -184,14 +186,14 @@ class FailoverPlannerTest {
 
     private static int check(String seed, Drawn before, Drawn after) {
         Set<Integer> welcome = before.standings.values().stream()
-                .filter(Standing::isWelcome)
-                .map(Standing::brokerId)
+                .filter(BrokerEligibility::isWelcome)
+                .map(BrokerEligibility::brokerId)
                 .collect(Collectors.toSet());
         Set<Integer> takers = !welcome.isEmpty()
                 ? welcome
                 : before.standings.values().stream()
                         .filter(broker -> broker.isServing() && !broker.isStopping())
-                        .map(Standing::brokerId)
+                        .map(BrokerEligibility::brokerId)
                         .collect(Collectors.toSet());
         Map<Integer, Integer> spread = new HashMap<>();
         takers.forEach(taker -> spread.put(taker, 0));
@@ -206,9 +208,10 @@ class FailoverPlannerTest {
                     continue;
                 }
                 moved++;
-                int wished = before.wishes.getOrDefault(topic.id() + "-" + entry.getKey(), MoveWish.NONE);
-                if (welcome.contains(wished)) {
-                    assertThat(is.leader).as(seed).isEqualTo(wished);
+                int pendingTarget = before.pendingReassignments.getOrDefault(
+                        topic.id() + "-" + entry.getKey(), PendingReassignment.NONE);
+                if (welcome.contains(pendingTarget)) {
+                    assertThat(is.leader).as(seed).isEqualTo(pendingTarget);
                 } else {
                     spread.merge(is.leader, 1, Integer::sum);
                 }
@@ -224,9 +227,9 @@ class FailoverPlannerTest {
             }
         }
         if (!takers.isEmpty()) {
-            int most = spread.values().stream().mapToInt(count -> count).max().orElseThrow();
-            int least = spread.values().stream().mapToInt(count -> count).min().orElseThrow();
-            assertThat(most - least).as(seed).isLessThanOrEqualTo(1);
+            int max = spread.values().stream().mapToInt(count -> count).max().orElseThrow();
+            int min = spread.values().stream().mapToInt(count -> count).min().orElseThrow();
+            assertThat(max - min).as(seed).isLessThanOrEqualTo(1);
         }
         return moved;
     }
@@ -240,8 +243,8 @@ class FailoverPlannerTest {
         for (int run = 0; run < 100; run++) {
             Drawn before = new Drawn(SEED + run);
             Drawn after = new Drawn(SEED + run);
-            before.wishes.clear();
-            after.wishes.clear();
+            before.pendingReassignments.clear();
+            after.pendingReassignments.clear();
             for (List<ApiMessageAndVersion> batch = after.plan(200); !batch.isEmpty(); batch = after.plan(200)) {
                 assertThat(batch.stream().filter(entry -> entry.message() instanceof PartitionChangeRecord))
                         .hasSizeLessThan(20);

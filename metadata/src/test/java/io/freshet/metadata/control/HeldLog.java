@@ -19,7 +19,7 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
-/** A log whose batches are committed when the test says so. */
+/** A log in which the test controls when batches are committed. */
 final class HeldLog implements MetadataLog {
     static final int NODE_ID = 1;
 
@@ -116,7 +116,8 @@ final class HeldLog implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
+    public CompletableFuture<ApiMessage> handleRequest(
+            ApiMessage request, short apiVersion, @Nullable String listener) {
         throw new UnsupportedOperationException("This log has no peers");
     }
 

@@ -35,33 +35,33 @@ class JobLeasesTest {
 
     @Test
     void givesAJobToOneBrokerUntilTheLeaseEnds() {
-        assertThat(leases.ask("a", 1, 100)).isTrue();
-        assertThat(leases.ask("a", 2, 100)).isFalse();
-        assertThat(leases.ask("b", 2, 100)).isTrue();
+        assertThat(leases.request("a", 1, 100)).isTrue();
+        assertThat(leases.request("a", 2, 100)).isFalse();
+        assertThat(leases.request("b", 2, 100)).isTrue();
         clock.advanceMs(99);
-        assertThat(leases.ask("a", 2, 100)).isFalse();
-        assertThat(leases.ask("a", 1, 100)).isTrue();
+        assertThat(leases.request("a", 2, 100)).isFalse();
+        assertThat(leases.request("a", 1, 100)).isTrue();
         clock.advanceMs(99);
-        assertThat(leases.ask("a", 2, 100)).isFalse();
+        assertThat(leases.request("a", 2, 100)).isFalse();
         clock.advanceMs(1);
-        assertThat(leases.ask("a", 2, 100)).isTrue();
-        assertThat(leases.ask("a", 1, 100)).isFalse();
+        assertThat(leases.request("a", 2, 100)).isTrue();
+        assertThat(leases.request("a", 1, 100)).isFalse();
     }
 
     @Test
     void isBoundedAndForgetsWhatHasEnded() {
         for (int i = 0; i < JobLeases.MAX_LEASES; i++) {
-            assertThat(leases.ask("job-" + i, 1, 100)).isTrue();
+            assertThat(leases.request("job-" + i, 1, 100)).isTrue();
         }
-        assertThat(leases.ask("job-7", 1, 100)).isTrue();
+        assertThat(leases.request("job-7", 1, 100)).isTrue();
         requireKind(ErrorKind.THROTTLED, "one more", 100);
         clock.advanceMs(100);
-        assertThat(leases.ask("one more", 1, 100)).isTrue();
-        assertThat(leases.ask("job-0", 2, 100)).isTrue();
+        assertThat(leases.request("one more", 1, 100)).isTrue();
+        assertThat(leases.request("job-0", 2, 100)).isTrue();
     }
 
     @Test
-    void refusesNamelessAndEndlessJobs() {
+    void rejectsNamelessAndEndlessJobs() {
         requireKind(ErrorKind.INVALID, "", 100);
         requireKind(ErrorKind.INVALID, "x".repeat(JobLeases.MAX_JOB_LENGTH + 1), 100);
         requireKind(ErrorKind.INVALID, "a", 0);
@@ -69,7 +69,7 @@ class JobLeasesTest {
     }
 
     private void requireKind(ErrorKind kind, String job, long durationMs) {
-        assertThatThrownBy(() -> leases.ask(job, 1, durationMs))
+        assertThatThrownBy(() -> leases.request(job, 1, durationMs))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(kind));
     }

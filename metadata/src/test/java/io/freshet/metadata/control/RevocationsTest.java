@@ -74,7 +74,7 @@ class RevocationsTest implements Clock {
         store = ManifestStore.open(directory, "cluster");
         state = new ClusterState(store);
         queue = new CommandQueue(log, state, Runnable::run, this, new SimpleMeterRegistry());
-        Inputs inputs = new Inputs(
+        CommandInputs inputs = new CommandInputs(
                 this,
                 new Random(1)::nextLong,
                 1,
@@ -90,9 +90,9 @@ class RevocationsTest implements Clock {
         log.votesAlone();
         log.commit(state, List.of(new ApiMessageAndVersion(level, (short) 0), FreshetVersion.record(version)));
         queue.onLeaderChange(log.leaderAndEpoch());
-        controller.upkeep().onLeaderChange(state, OptionalLong.empty());
+        controller.maintenance().onLeaderChange(state, OptionalLong.empty());
         controller
-                .upkeep()
+                .maintenance()
                 .revokeSessions(
                         broker -> () -> {
                             probes++;
@@ -157,7 +157,7 @@ class RevocationsTest implements Clock {
         kill();
         log.win();
         queue.onLeaderChange(log.leaderAndEpoch());
-        controller.upkeep().onLeaderChange(state, OptionalLong.empty());
+        controller.maintenance().onLeaderChange(state, OptionalLong.empty());
 
         assertThat(commit(controller.heartbeat(victim)).isOver()).isTrue();
         pass(SESSION_MS);
@@ -173,7 +173,7 @@ class RevocationsTest implements Clock {
 
         assertThat(controller
                         .heartbeat(victim)
-                        .handle((answer, error) -> FreshetException.of(error).kind()))
+                        .handle((response, error) -> FreshetException.of(error).kind()))
                 .isCompletedWithValue(ErrorKind.UNAVAILABLE);
         settle();
         assertThat(commit(controller.heartbeat(victim)).isOver()).isTrue();
@@ -205,7 +205,7 @@ class RevocationsTest implements Clock {
         }
 
         listener = CompletableFuture.completedFuture(Result.REFUSED);
-        running.forEach((id, heartbeat) -> controller.upkeep().onDisconnect(id, heartbeat.brokerEpoch()));
+        running.forEach((id, heartbeat) -> controller.maintenance().onDisconnect(id, heartbeat.brokerEpoch()));
         settle();
         pass(SESSION_MS);
 
@@ -252,7 +252,7 @@ class RevocationsTest implements Clock {
     void aHeartbeatOverridesAnEarlierProbe() {
         startWithVictim("s3");
         listener = new CompletableFuture<>();
-        controller.upkeep().onDisconnect(VICTIM, victim.brokerEpoch());
+        controller.maintenance().onDisconnect(VICTIM, victim.brokerEpoch());
         commit(controller.heartbeat(victim));
         listener.complete(Result.REFUSED);
         settle();
@@ -382,12 +382,12 @@ class RevocationsTest implements Clock {
 
     private void disconnect(Result probed) {
         listener = CompletableFuture.completedFuture(probed);
-        controller.upkeep().onDisconnect(VICTIM, victim.brokerEpoch());
+        controller.maintenance().onDisconnect(VICTIM, victim.brokerEpoch());
     }
 
     private void settle() {
         commit(CompletableFuture.completedFuture(true));
-        controller.upkeep().onApplied(state);
+        controller.maintenance().onApplied(state);
         commit(CompletableFuture.completedFuture(true));
     }
 
@@ -448,12 +448,12 @@ class RevocationsTest implements Clock {
 
     private void pass(long ms) {
         for (long passed = 0; passed < ms; passed += 500) {
-            for (int tick = 0; tick < 500 / Upkeep.TICK_MS; tick++) {
-                nowMs += Upkeep.TICK_MS;
-                controller.upkeep().tickTimers();
+            for (int tick = 0; tick < 500 / ControllerMaintenance.TICK_MS; tick++) {
+                nowMs += ControllerMaintenance.TICK_MS;
+                controller.maintenance().tickTimers();
             }
             running.values().forEach(heartbeat -> commit(controller.heartbeat(heartbeat)));
-            controller.upkeep().tick(state);
+            controller.maintenance().tick(state);
             commit(CompletableFuture.completedFuture(true));
         }
     }

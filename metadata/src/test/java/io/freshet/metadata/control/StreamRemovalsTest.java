@@ -7,11 +7,11 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.metadata.FreshetVersion;
-import io.freshet.metadata.MoveWish;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OpenWalRecord;
-import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.record.SealWalRecord;
 import io.freshet.metadata.record.StreamRecord;
 import io.freshet.metadata.state.ClusterState;
@@ -57,7 +57,7 @@ class StreamRemovalsTest {
         store = ManifestStore.open(directory, "cluster");
         state = new ClusterState(store);
         queue = new CommandQueue(log, state, Runnable::run, Clock.system(), new SimpleMeterRegistry());
-        Inputs inputs = new Inputs(
+        CommandInputs inputs = new CommandInputs(
                 Clock.system(),
                 () -> 1,
                 1,
@@ -129,7 +129,7 @@ class StreamRemovalsTest {
 
     @Test
     void aRemainingStreamBlocksNeitherAWalNorReassignments() {
-        write(new MoveWishRecord(new MoveWish(LARGE, 0, 8)));
+        write(new PendingReassignmentRecord(new PendingReassignment(LARGE, 0, 8)));
         write(new OpenWalRecord(7, 1));
         write(new SealWalRecord(new WalSeal(7, 1, 5, Map.of(1L, 1_000L))));
         assertThat(controller.trimWal(7, 1, 5)).isCompletedExceptionally();
@@ -139,7 +139,7 @@ class StreamRemovalsTest {
         commit();
 
         assertThat(trimmed).isCompleted();
-        assertThat(state.manifests().wishes()).isEmpty();
+        assertThat(state.manifests().pendingReassignments()).isEmpty();
     }
 
     @Test
@@ -190,7 +190,7 @@ class StreamRemovalsTest {
         log.commit(
                 state,
                 List.of(
-                        record instanceof OwnRecord own
+                        record instanceof FreshetRecord own
                                 ? own.versioned()
                                 : new ApiMessageAndVersion(record, (short) 0)));
     }

@@ -16,11 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ZonePlacementTest {
     /** One letter per broker, from ID 0. */
-    private static Map<Integer, Standing> brokers(String zones) {
-        Map<Integer, Standing> brokers = new TreeMap<>();
+    private static Map<Integer, BrokerEligibility> brokers(String zones) {
+        Map<Integer, BrokerEligibility> brokers = new TreeMap<>();
         for (int id = 0; id < zones.length(); id++) {
             brokers.put(
-                    id, new Standing(id, zones.substring(id, id + 1), false, true, false, false, false, List.of(), -1));
+                    id,
+                    new BrokerEligibility(
+                            id, zones.substring(id, id + 1), false, true, false, false, false, List.of(), -1));
         }
         return brokers;
     }
@@ -49,7 +51,8 @@ class ZonePlacementTest {
     @ParameterizedTest
     @CsvSource({"aabbcc,5", "aaaaaa,2", "abbbcc,2"})
     void aSuccessorInTheSameZoneTakesUpToAQuarterMoreThanTheMean(String zones, int takenByBrokerOne) {
-        Spread spread = new Spread(List.of(1, 2, 3, 4, 5), Map.of(0, 10, 1, 10, 2, 10, 3, 10, 4, 10, 5, 10));
+        PartitionDistributor spread =
+                new PartitionDistributor(List.of(1, 2, 3, 4, 5), Map.of(0, 10, 1, 10, 2, 10, 3, 10, 4, 10, 5, 10));
         int[] taken = new int[zones.length()];
 
         for (int partition = 0; partition < 10; partition++) {

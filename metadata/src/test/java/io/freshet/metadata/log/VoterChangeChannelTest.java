@@ -32,13 +32,13 @@ class VoterChangeChannelTest {
             Endpoints.fromInetSocketAddresses(Map.of(LISTENER, InetSocketAddress.createUnresolved("leader", 9093)));
     private static final Node PEER = new Node(2, "peer", 9094);
 
-    private final Answering network = new Answering();
+    private final Responding network = new Responding();
     private final Set<Integer> voters = new HashSet<>(Set.of(2));
     private final VoterChangeChannel channel = new VoterChangeChannel(network, PLACE, voters::contains);
 
     @Test
-    void aLeaderThatResignsSaysWhereItIs() {
-        network.answer = new EndQuorumEpochResponseData();
+    void aLeaderThatResignsReportsWhereItIs() {
+        network.response = new EndQuorumEpochResponseData();
         EndQuorumEpochRequestData request = new EndQuorumEpochRequestData();
         send(request);
         assertThat(Endpoints.fromEndQuorumEpochRequest(request.leaderEndpoints()))
@@ -48,7 +48,7 @@ class VoterChangeChannelTest {
 
     @Test
     void aPlaceThatIsThereStays() {
-        network.answer = new EndQuorumEpochResponseData();
+        network.response = new EndQuorumEpochResponseData();
         EndQuorumEpochRequestData request = new EndQuorumEpochRequestData();
         request.leaderEndpoints()
                 .add(new EndQuorumEpochRequestData.LeaderEndpoint()
@@ -61,21 +61,21 @@ class VoterChangeChannelTest {
     }
 
     @Test
-    void whoLosesItsVoteWhileItsAnswerWaitsIsNotAvailable() {
-        network.answer = new BeginQuorumEpochResponseData()
+    void whoLosesItsVoteWhileItsResponseWaitsIsNotAvailable() {
+        network.response = new BeginQuorumEpochResponseData()
                 .setTopics(List.of(new BeginQuorumEpochResponseData.TopicData().setTopicName("topic")));
-        BeginQuorumEpochResponseData answer = (BeginQuorumEpochResponseData) send(new BeginQuorumEpochRequestData());
-        assertThat(answer.topics().get(0).topicName()).isEqualTo("topic");
-        assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
+        BeginQuorumEpochResponseData response = (BeginQuorumEpochResponseData) send(new BeginQuorumEpochRequestData());
+        assertThat(response.topics().get(0).topicName()).isEqualTo("topic");
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
         voters.remove(2);
-        assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
     }
 
     @Test
     void aVotersErrorIsItsOwn() {
-        network.answer = new BeginQuorumEpochResponseData().setErrorCode(Errors.INVALID_REQUEST.code());
-        BeginQuorumEpochResponseData answer = (BeginQuorumEpochResponseData) send(new BeginQuorumEpochRequestData());
-        assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+        network.response = new BeginQuorumEpochResponseData().setErrorCode(Errors.INVALID_REQUEST.code());
+        BeginQuorumEpochResponseData response = (BeginQuorumEpochResponseData) send(new BeginQuorumEpochRequestData());
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
     }
 
     private ApiMessage send(ApiMessage request) {
@@ -85,10 +85,10 @@ class VoterChangeChannelTest {
                 .data();
     }
 
-    /** Gives each request the same answer, at once. */
-    private static final class Answering implements NetworkChannel {
-        private ApiMessage answer = new EndQuorumEpochResponseData();
-        private ApiMessage sent = answer;
+    /** Immediately returns the same response to every request. */
+    private static final class Responding implements NetworkChannel {
+        private ApiMessage response = new EndQuorumEpochResponseData();
+        private ApiMessage sent = response;
 
         @Override
         public int newCorrelationId() {
@@ -99,7 +99,7 @@ class VoterChangeChannelTest {
         public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
             sent = request.data();
             return CompletableFuture.completedFuture(
-                    new RaftResponse.Inbound(request.correlationId(), answer, request.destination()));
+                    new RaftResponse.Inbound(request.correlationId(), response, request.destination()));
         }
 
         @Override

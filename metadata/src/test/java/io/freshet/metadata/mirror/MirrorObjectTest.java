@@ -53,7 +53,7 @@ class MirrorObjectTest {
     }
 
     @Test
-    void refusesANewerVersionWithoutCallingItDamage() {
+    void rejectsANewerVersionWithoutCallingItDamage() {
         byte[] newer = bytes(new Header(Kind.FENCE, 0, 1, 0, -1, Uuid.randomUuid(), SnapshotRef.NONE), List.of());
         newer[11] = 2;
         java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
@@ -67,11 +67,11 @@ class MirrorObjectTest {
 
     @Test
     void keepsClusterIdsThatAreNoKeysApart() {
-        assertThat(MirrorKeys.piece("abc-_9", 255)).isEqualTo("meta/abc-_9/log/00000000000000ff");
+        assertThat(MirrorKeys.segment("abc-_9", 255)).isEqualTo("meta/abc-_9/log/00000000000000ff");
         assertThat(MirrorKeys.baseOffset("meta/abc-_9/log/00000000000000ff")).isEqualTo(255);
         assertThat(MirrorKeys.baseOffset("meta/abc-_9/log/readme")).isEqualTo(-1);
-        assertThat(MirrorKeys.folder("cluster")).startsWith("x.").matches("[a-z0-9.]+");
-        assertThat(MirrorKeys.folder("a b/c")).isNotEqualTo(MirrorKeys.folder("a_b/c"));
+        assertThat(MirrorKeys.prefix("cluster")).startsWith("x.").matches("[a-z0-9.]+");
+        assertThat(MirrorKeys.prefix("a b/c")).isNotEqualTo(MirrorKeys.prefix("a_b/c"));
     }
 
     private static void corrupt(byte[] bytes) {

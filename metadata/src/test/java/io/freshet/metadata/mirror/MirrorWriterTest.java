@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class MirrorWriterTest {
     private static final String CLUSTER = "c";
 
-    private final MirrorStore store = new MirrorReadingTest.HeapStore();
+    private final MirrorStore store = new MirrorReaderTest.HeapStore();
     private final MirrorBacklog backlog = new MirrorBacklog();
     private final Queue<Runnable> responses = new ArrayDeque<>();
     private Set<Integer> voters = Set.of();

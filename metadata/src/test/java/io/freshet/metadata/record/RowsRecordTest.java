@@ -39,7 +39,7 @@ class RowsRecordTest {
 
     /** Raft's checksums find damage within; what is cut off is noticed here. */
     @Test
-    void rowsThatAreCutOffAreRefused() {
+    void rowsThatAreCutOffAreRejected() {
         ByteBuffer packed = encoded(new RowsRecord(TABLE, rows()).packed());
         packed.limit(packed.limit() - 100);
         RowsRecord read = (RowsRecord) new MetadataLogSerde()

@@ -29,7 +29,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.Test;
 
-/** Every command and answer survives the way over the wire; damage is INVALID, never anything else. */
+/** Every command and response survives a serialization round trip, and corrupt input always fails with INVALID. */
 class CommandCodecTest {
     private static final long SEED = Long.getLong("freshet.test.seed", 20260101L);
     private static final String CLUSTER = "cluster-1";
@@ -108,7 +108,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void commandsAndAnswersComeBackAsTheyWere() {
+    void commandsAndResponsesComeBackAsTheyWere() {
         for (int i = 0; i < 200; i++) {
             samples.all().forEach(CommandCodecTest::requireRoundTrip);
         }
@@ -119,33 +119,35 @@ class CommandCodecTest {
         Received received = CommandCodec.command(command);
         assertThat(received.typeId()).isEqualTo(sample.type().id());
         assertThat(received.clusterId()).isEqualTo(CLUSTER);
-        assertThat(CommandCodec.question(sample.type(), received))
+        assertThat(CommandCodec.request(sample.type(), received))
                 .as("seed %s", SEED)
-                .isEqualTo(sample.question());
+                .isEqualTo(sample.request());
         ByteBuffer done = encodeDone(sample);
-        Answer.Done answer = (Answer.Done) CommandCodec.answer(sample.type().name(), done);
-        assertThat(answer.offset()).isEqualTo(77);
-        assertThat(CommandCodec.result(sample.type(), answer))
+        ControllerResponse.Done response =
+                (ControllerResponse.Done) CommandCodec.response(sample.type().name(), done);
+        assertThat(response.offset()).isEqualTo(77);
+        assertThat(CommandCodec.result(sample.type(), response))
                 .as("seed %s", SEED)
-                .isEqualTo(sample.answer());
+                .isEqualTo(sample.response());
     }
 
     @Test
-    void otherAnswersComeBackAsTheyWere() {
-        List<Answer> answers = List.of(
-                new Answer.Failed(ErrorKind.FENCED, "old epoch"),
-                new Answer.Refused((short) 36, null),
-                Answer.of(new TopicExistsException("there")),
-                new Answer.NotLeading(3, Optional.empty()),
-                new Answer.NotLeading(9, Optional.of(new Node(2, "other", 9093))),
-                new Answer.UnknownCommand((short) -1, "upgrade"));
-        for (Answer answer : answers) {
-            assertThat(CommandCodec.answer("trimStream", CommandCodec.encode(answer)))
-                    .isEqualTo(answer);
+    void otherResponsesComeBackAsTheyWere() {
+        List<ControllerResponse> responses = List.of(
+                new ControllerResponse.Failed(ErrorKind.FENCED, "old epoch"),
+                new ControllerResponse.Rejected((short) 36, null),
+                ControllerResponse.of(new TopicExistsException("there")),
+                new ControllerResponse.NotLeading(3, Optional.empty()),
+                new ControllerResponse.NotLeading(9, Optional.of(new Node(2, "other", 9093))),
+                new ControllerResponse.UnknownCommand((short) -1, "upgrade"));
+        for (ControllerResponse response : responses) {
+            assertThat(CommandCodec.response("trimStream", CommandCodec.encode(response)))
+                    .isEqualTo(response);
         }
         for (ErrorKind kind : ErrorKind.values()) {
-            Answer answer = Answer.of(new FreshetException(kind, "why"));
-            Answer.Failed read = (Answer.Failed) CommandCodec.answer("x", CommandCodec.encode(answer));
+            ControllerResponse response = ControllerResponse.of(new FreshetException(kind, "why"));
+            ControllerResponse.Failed read =
+                    (ControllerResponse.Failed) CommandCodec.response("x", CommandCodec.encode(response));
             assertThat(read.exception().kind()).isEqualTo(kind);
             assertThat(read.exception()).hasMessage("why");
         }
@@ -155,14 +157,14 @@ class CommandCodecTest {
     void whatIsCutOffIsInvalid() {
         for (Sample<?, ?> sample : samples.all()) {
             ByteBuffer command = encode(sample);
-            ByteBuffer answer = encodeDone(sample);
+            ByteBuffer response = encodeDone(sample);
             for (int length = 0; length < command.limit(); length++) {
                 ByteBuffer cut = command.slice(0, length);
                 requireInvalid(() -> readCommand(cut));
             }
-            for (int length = 0; length < answer.limit(); length++) {
-                ByteBuffer cut = answer.slice(0, length);
-                requireInvalid(() -> readAnswer(sample.type(), cut));
+            for (int length = 0; length < response.limit(); length++) {
+                ByteBuffer cut = response.slice(0, length);
+                requireInvalid(() -> readResponse(sample.type(), cut));
             }
         }
     }
@@ -171,28 +173,28 @@ class CommandCodecTest {
     void aFlippedBitIsFoundByTheChecksum() {
         for (Sample<?, ?> sample : samples.all()) {
             ByteBuffer command = encode(sample);
-            ByteBuffer answer = encodeDone(sample);
+            ByteBuffer response = encodeDone(sample);
             for (int bit = 0; bit < command.limit() * 8; bit++) {
                 ByteBuffer flipped = flip(command, bit);
                 requireInvalid(() -> readCommand(flipped));
             }
-            for (int bit = 0; bit < answer.limit() * 8; bit++) {
-                ByteBuffer flipped = flip(answer, bit);
-                requireInvalid(() -> readAnswer(sample.type(), flipped));
+            for (int bit = 0; bit < response.limit() * 8; bit++) {
+                ByteBuffer flipped = flip(response, bit);
+                requireInvalid(() -> readResponse(sample.type(), flipped));
             }
         }
     }
 
     @Test
     void bodiesThatAreDamagedBelowTheChecksumAreReadOrInvalid() {
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < 300; i++) {
             for (Sample<?, ?> sample : samples.all()) {
-                refused += isRefused(() -> readCommand(damage(encode(sample)))) ? 1 : 0;
-                refused += isRefused(() -> readAnswer(sample.type(), damage(encodeDone(sample)))) ? 1 : 0;
+                rejected += isRejected(() -> readCommand(damage(encode(sample)))) ? 1 : 0;
+                rejected += isRejected(() -> readResponse(sample.type(), damage(encodeDone(sample)))) ? 1 : 0;
             }
         }
-        assertThat(refused).isGreaterThan(1000);
+        assertThat(rejected).isGreaterThan(1000);
     }
 
     @Test
@@ -224,20 +226,20 @@ class CommandCodecTest {
     }
 
     private static <Q> ByteBuffer encode(Sample<Q, ?> sample) {
-        return CommandCodec.encode(sample.type(), sample.type().version(), CLUSTER, sample.question());
+        return CommandCodec.encode(sample.type(), sample.type().version(), CLUSTER, sample.request());
     }
 
     private static <A> ByteBuffer encodeDone(Sample<?, A> sample) {
-        return CommandCodec.encodeDone(sample.type(), sample.type().version(), 77, sample.answer());
+        return CommandCodec.encodeDone(sample.type(), sample.type().version(), 77, sample.response());
     }
 
     private static void readCommand(ByteBuffer frame) {
         Received received = CommandCodec.command(frame);
-        CommandTypes.ALL.find(received.typeId()).ifPresent(type -> CommandCodec.question(type, received));
+        CommandTypes.ALL.find(received.typeId()).ifPresent(type -> CommandCodec.request(type, received));
     }
 
-    private static void readAnswer(CommandType<?, ?> type, ByteBuffer frame) {
-        if (CommandCodec.answer(type.name(), frame) instanceof Answer.Done done) {
+    private static void readResponse(CommandType<?, ?> type, ByteBuffer frame) {
+        if (CommandCodec.response(type.name(), frame) instanceof ControllerResponse.Done done) {
             CommandCodec.result(type, done);
         }
     }
@@ -265,10 +267,10 @@ class CommandCodecTest {
     }
 
     private static void requireInvalid(Runnable reading) {
-        assertThat(isRefused(reading)).as("refused").isTrue();
+        assertThat(isRejected(reading)).as("refused").isTrue();
     }
 
-    private static boolean isRefused(Runnable reading) {
+    private static boolean isRejected(Runnable reading) {
         try {
             reading.run();
             return false;

@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 
-/** Commands of three nodes over a bad network under changing leaders: nobody is told a lie about what was done. */
+/** Three nodes send commands over an unreliable network while leaders change. No caller may receive an incorrect outcome. */
 class CommandRoutingSimTest {
     private static final long FIRST_SEED = Long.getLong("freshet.test.seed", 1L);
     private static final int SEEDS = 150;
     private static final int NODES = 3;
     private static final int USUAL_DELAY_MS = 30;
     private static final int LATEST_DELIVERY_MS = 1_500;
-    private static final int LATEST_ANSWER_MS = 5_000;
+    private static final int MAX_RESPONSE_MS = 5_000;
     private static final Limits LIMITS = new Limits(3_000, 800, 20, 300, 10_000, 1_000);
 
     private final ManualTime time = new ManualTime();
@@ -53,7 +53,7 @@ class CommandRoutingSimTest {
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
 
     @Test
-    void tellsNoLies() {
+    void neverMisreports() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             run(seed);
         }
@@ -71,7 +71,7 @@ class CommandRoutingSimTest {
         for (int id = 0; id < NODES; id++) {
             FakeHost host = new FakeHost(id);
             host.voters(0, 1, 2);
-            host.runs((type, asked) -> run((Integer) asked));
+            host.runs((type, requested) -> run((Integer) requested));
             hosts.add(host);
             services.add(new CommandService(host, CommandTypes.of(List.of(once)), new SimpleMeterRegistry()));
             controllers.add(new RoutedController(
@@ -90,7 +90,7 @@ class CommandRoutingSimTest {
             hosts.get(random.nextInt(NODES)).apply(logEnd);
         }
         hosts.forEach(host -> host.apply(logEnd));
-        time.advance(LIMITS.withinMs() + LATEST_DELIVERY_MS + LATEST_ANSWER_MS + 2 * USUAL_DELAY_MS);
+        time.advance(LIMITS.withinMs() + LATEST_DELIVERY_MS + MAX_RESPONSE_MS + 2 * USUAL_DELAY_MS);
         calls.forEach((command, call) -> requireTruth(seed, command, call));
         assertThat(time.pending()).isZero();
     }
@@ -98,7 +98,7 @@ class CommandRoutingSimTest {
     private void requireTruth(long seed, int command, CompletableFuture<Integer> call) {
         int done = timesDone.getOrDefault(command, 0);
         assertThat(call).as("seed %s", seed).isDone();
-        FreshetException error = (FreshetException) call.handle((answer, failure) -> FreshetException.unwrap(failure))
+        FreshetException error = (FreshetException) call.handle((response, failure) -> FreshetException.unwrap(failure))
                 .join();
         outcomes[error == null ? ErrorKind.values().length : error.kind().ordinal()]++;
         if (command % 2 == 0) {
@@ -127,11 +127,11 @@ class CommandRoutingSimTest {
     }
 
     private CompletableFuture<Integer> run(int command) {
-        CompletableFuture<Integer> answer = new CompletableFuture<>();
+        CompletableFuture<Integer> response = new CompletableFuture<>();
         int fate = random.nextInt(20);
         if (fate == 0) {
-            answer.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "not leading"));
-            return answer;
+            response.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "not leading"));
+            return response;
         }
         timesDone.merge(command, 1, Integer::sum);
         logEnd++;
@@ -140,41 +140,41 @@ class CommandRoutingSimTest {
                 host.apply(logEnd);
             }
         });
-        time.schedule(random.nextInt(fate == 2 ? LATEST_ANSWER_MS : 50), () -> {
+        time.schedule(random.nextInt(fate == 2 ? MAX_RESPONSE_MS : 50), () -> {
             if (fate == 1) {
-                answer.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "leadership lost"));
+                response.completeExceptionally(new FreshetException(ErrorKind.INDETERMINATE, "leadership lost"));
             } else {
-                answer.complete(command);
+                response.complete(command);
             }
         });
-        return answer;
+        return response;
     }
 
-    /** Does not deliver, delivers late, loses answers, and gives up waiting. */
+    /** Drops and delays requests, loses responses, and times out. */
     private final class BadNetwork implements CommandChannel {
         @Override
         public CompletableFuture<ByteBuffer> send(Node to, ByteBuffer command, long timeoutMs) {
-            CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+            CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
             int fate = random.nextInt(10);
             if (fate == 0) {
-                answer.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "cannot connect"));
-                return answer;
+                response.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "cannot connect"));
+                return response;
             }
             time.schedule(
                     timeoutMs,
-                    () -> answer.completeExceptionally(
+                    () -> response.completeExceptionally(
                             new FreshetException(ErrorKind.INDETERMINATE, "no answer in time")));
             if (fate == 1) {
-                return answer;
+                return response;
             }
             time.schedule(
                     random.nextInt(fate == 2 ? LATEST_DELIVERY_MS : USUAL_DELAY_MS),
-                    () -> services.get(to.id()).answer(command).thenAccept(bytes -> {
+                    () -> services.get(to.id()).handle(command).thenAccept(bytes -> {
                         if (fate != 3) {
-                            time.schedule(random.nextInt(USUAL_DELAY_MS), () -> answer.complete(bytes));
+                            time.schedule(random.nextInt(USUAL_DELAY_MS), () -> response.complete(bytes));
                         }
                     }));
-            return answer;
+            return response;
         }
 
         @Override

@@ -14,7 +14,7 @@ import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.freshet.metadata.ClusterController.PartitionHandOver;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
 import io.freshet.metadata.ManifestPages;
@@ -24,7 +24,7 @@ import io.freshet.metadata.RegistryCommit;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
-import io.freshet.metadata.balance.BalanceDescription.UnderWay;
+import io.freshet.metadata.balance.BalanceDescription.MoveInProgress;
 import io.freshet.metadata.balance.BalanceSettings;
 import io.freshet.metadata.balance.HomeZone;
 import io.freshet.metadata.balance.LoadReport;
@@ -80,14 +80,13 @@ import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 
-/** Random questions and answers of every command. */
+/** Random requests and responses for every command. */
 final class CommandSamples extends DrawnValues {
     CommandSamples(Random random) {
         super(random);
     }
 
-    /** One command with something to ask and to answer. */
-    record Sample<Q, A>(CommandType<Q, A> type, Q question, A answer) {}
+    record Sample<Q, A>(CommandType<Q, A> type, Q request, A response) {}
 
     /** One of each. */
     List<Sample<?, ?>> all() {
@@ -256,7 +255,7 @@ final class CommandSamples extends DrawnValues {
                                 random.nextLong(),
                                 random.nextBoolean(),
                                 random.nextBoolean()),
-                        new HeartbeatAnswer(
+                        new HeartbeatResponse(
                                 random.nextBoolean(), random.nextBoolean(), random.nextBoolean(), random.nextLong())),
                 new Sample<>(
                         MemberCommandTypes.ALTER_PARTITION_REASSIGNMENTS,
@@ -344,7 +343,7 @@ final class CommandSamples extends DrawnValues {
                                         .setErrorMessage(text())))),
                 new Sample<>(
                         TokenCommandTypes.CREATE_TOKEN,
-                        new TokenCommandTypes.Asked<>(
+                        new TokenCommandTypes.TokenRequest<>(
                                 principal(),
                                 text(),
                                 new CreateDelegationTokenRequestData()
@@ -355,7 +354,7 @@ final class CommandSamples extends DrawnValues {
                                 .setHmac(bytes())),
                 new Sample<>(
                         TokenCommandTypes.RENEW_TOKEN,
-                        new TokenCommandTypes.Asked<>(
+                        new TokenCommandTypes.TokenRequest<>(
                                 principal(),
                                 text(),
                                 new RenewDelegationTokenRequestData()
@@ -364,7 +363,7 @@ final class CommandSamples extends DrawnValues {
                         new RenewDelegationTokenResponseData().setExpiryTimestampMs(random.nextLong())),
                 new Sample<>(
                         TokenCommandTypes.EXPIRE_TOKEN,
-                        new TokenCommandTypes.Asked<>(
+                        new TokenCommandTypes.TokenRequest<>(
                                 principal(),
                                 text(),
                                 new ExpireDelegationTokenRequestData()
@@ -451,7 +450,7 @@ final class CommandSamples extends DrawnValues {
                                 random.nextBoolean(),
                                 random.nextInt(),
                                 random.nextInt(),
-                                list(() -> new UnderWay(
+                                list(() -> new MoveInProgress(
                                         uuid(), text(), random.nextInt(), random.nextInt(), random.nextInt())),
                                 random.nextInt(),
                                 random.nextInt(),

@@ -103,9 +103,9 @@ abstract class DrawnValues {
     }
 
     CreateTopicsResponseData createdTopics() {
-        CreateTopicsResponseData answer = new CreateTopicsResponseData().setThrottleTimeMs(random.nextInt());
+        CreateTopicsResponseData response = new CreateTopicsResponseData().setThrottleTimeMs(random.nextInt());
         for (int i = random.nextInt(3); i >= 0; i--) {
-            answer.topics()
+            response.topics()
                     .add(new CreatableTopicResult()
                             .setName("topic-" + i)
                             .setTopicId(uuid())
@@ -119,7 +119,7 @@ abstract class DrawnValues {
                                     .setValue(random.nextBoolean() ? text() : null)
                                     .setIsSensitive(random.nextBoolean()))));
         }
-        return answer;
+        return response;
     }
 
     CreatePartitionsTopic morePartitions() {

@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
-/** A node that believes what the test says, and runs commands as it says. */
+/** A node whose state and command results are controlled by the test. */
 final class FakeHost implements CommandHost {
     static final String CLUSTER = "cluster-1";
 
@@ -23,7 +23,7 @@ final class FakeHost implements CommandHost {
     private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
     private Set<Integer> voters = Set.of();
     private final List<String> named = new ArrayList<>();
-    private BiFunction<CommandType<?, ?>, Object, CompletableFuture<?>> commands = (type, question) -> {
+    private BiFunction<CommandType<?, ?>, Object, CompletableFuture<?>> commands = (type, request) -> {
         throw new UnsupportedOperationException(type.name());
     };
     private long applied;
@@ -95,8 +95,8 @@ final class FakeHost implements CommandHost {
         return new ClusterController() {
             @Override
             @SuppressWarnings("unchecked") // the test knows its own commands
-            public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
-                return (CompletableFuture<A>) commands.apply(type, question);
+            public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
+                return (CompletableFuture<A>) commands.apply(type, request);
             }
         };
     }

@@ -15,16 +15,20 @@ import org.junit.jupiter.api.Test;
 class ReleasedResponsesTest {
     @Test
     void errors() {
-        check(new Answer.Failed(ErrorKind.FENCED, "old"), "465243410001000100000000000000082db13ef903000000036f6c64");
-        check(new Answer.Refused((short) 36, null), "465243410001000200000000000000065fc0e2a20024ffffffff");
         check(
-                new Answer.NotLeading(7, Optional.of(new Node(2, "h", 9093))),
+                new ControllerResponse.Failed(ErrorKind.FENCED, "old"),
+                "465243410001000100000000000000082db13ef903000000036f6c64");
+        check(
+                new ControllerResponse.Rejected((short) 36, null),
+                "465243410001000200000000000000065fc0e2a20024ffffffff");
+        check(
+                new ControllerResponse.NotLeading(7, Optional.of(new Node(2, "h", 9093))),
                 "46524341000100030000000000000011372ed10b0000000700000002000000016800002385");
     }
 
-    private static void check(Answer response, String hex) {
+    private static void check(ControllerResponse response, String hex) {
         ByteBuffer encoded = CommandCodec.encode(response);
         assertThat(HexFormat.of().formatHex(Utils.toArray(encoded))).isEqualTo(hex);
-        assertThat(CommandCodec.answer("a command", encoded)).isEqualTo(response);
+        assertThat(CommandCodec.response("a command", encoded)).isEqualTo(response);
     }
 }

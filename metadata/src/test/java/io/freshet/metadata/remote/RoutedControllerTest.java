@@ -26,7 +26,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One call at a time: where it is sent, when it is repeated, and what its caller is told. */
+/** Tests the destination, retries and result of one call at a time. */
 class RoutedControllerTest {
     private static final int HERE = 1;
     private static final Limits LIMITS = new Limits(10_000, 4_000, 20, 500, 1_000, 3);
@@ -36,7 +36,7 @@ class RoutedControllerTest {
     private final ScriptedChannel channel = new ScriptedChannel();
     private final List<Integer> ranHere = new ArrayList<>();
     private final CommandType<Integer, Integer> once = CommandType.of(
-            900, "once", MirrorWait.NONE, Codec.of(WireWriter::writeInt, WireReader::readInt), answerCodec());
+            900, "once", MirrorWait.NONE, Codec.of(WireWriter::writeInt, WireReader::readInt), responseCodec());
     private final CommandType<Integer, Integer> repeatable = once.repeatable();
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
     private final RoutedController controller = new RoutedController(
@@ -60,13 +60,13 @@ class RoutedControllerTest {
     }
 
     private void runsHere(FakeHost node) {
-        node.runs((type, asked) -> {
-            ranHere.add((Integer) asked);
-            return CompletableFuture.completedFuture((Integer) asked + 1);
+        node.runs((type, requested) -> {
+            ranHere.add((Integer) requested);
+            return CompletableFuture.completedFuture((Integer) requested + 1);
         });
     }
 
-    private static Codec<Integer> answerCodec() {
+    private static Codec<Integer> responseCodec() {
         return Codec.of(WireWriter::writeInt, WireReader::readInt);
     }
 
@@ -82,7 +82,7 @@ class RoutedControllerTest {
     void completesWhenTheCommandIsAppliedHere() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
-        channel.only().answer(done(6, 40));
+        channel.only().respond(done(6, 40));
         assertThat(call).isNotDone();
         host.apply(40);
         assertThat(call).isCompletedWithValue(6);
@@ -94,7 +94,7 @@ class RoutedControllerTest {
     void waitsForNothingIfTheCommandIsNotInTheLog() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once.notLogged(), 5);
-        channel.only().answer(done(6, 40));
+        channel.only().respond(done(6, 40));
         assertThat(call).isCompletedWithValue(6);
     }
 
@@ -102,7 +102,7 @@ class RoutedControllerTest {
     void whatIsNotAppliedHereInTimeIsIndeterminate() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
-        channel.only().answer(done(6, 40));
+        channel.only().respond(done(6, 40));
         time.advance(LIMITS.withinMs());
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.INDETERMINATE);
         assertThat(failure(call)).hasMessageContaining("has not applied offset 40");
@@ -144,7 +144,7 @@ class RoutedControllerTest {
     }
 
     @Test
-    void aLostAnswerIsIndeterminateAndNotRepeated() {
+    void aLostResponseIsIndeterminateAndNotRepeated() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
         channel.only().fail(ErrorKind.INDETERMINATE, "connection lost");
@@ -154,13 +154,13 @@ class RoutedControllerTest {
     }
 
     @Test
-    void aLostAnswerOfARepeatableCommandIsAskedForAgain() {
+    void aLostResponseOfARepeatableCommandIsAskedForAgain() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(repeatable, 5);
         channel.only().fail(ErrorKind.INDETERMINATE, "connection lost");
         time.advance(LIMITS.longestPauseMs());
         assertThat(channel.sent).hasSize(2);
-        channel.last().answer(done(6, 0));
+        channel.last().respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
     }
 
@@ -175,26 +175,26 @@ class RoutedControllerTest {
     }
 
     @Test
-    void aDamagedAnswerIsALostOne() {
+    void aDamagedResponseIsALostOne() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
-        channel.only().answer(ByteBuffer.allocate(30));
+        channel.only().respond(ByteBuffer.allocate(30));
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.INDETERMINATE);
     }
 
     @Test
-    void anAnswerOfAnotherShapeIsALostOne() {
+    void aResponseOfAnotherShapeIsALostOne() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
         channel.only()
-                .answer(CommandCodec.encodeDone(StreamCommandTypes.TRIM_STREAM, (short) 0, 1, CommandType.Done.DONE));
+                .respond(CommandCodec.encodeDone(StreamCommandTypes.TRIM_STREAM, (short) 0, 1, CommandType.Done.DONE));
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.INDETERMINATE);
     }
 
     @Test
     void leavesALeaderThatWasReplacedIfItMayRepeat() {
         host.leader(2, 1);
-        CompletableFuture<Integer> patient = controller.submit(once, 5);
+        CompletableFuture<Integer> withLongTimeout = controller.submit(once, 5);
         CompletableFuture<Integer> call = controller.submit(repeatable, 5);
         host.leader(-1, 2);
         controller.onLeaderChange();
@@ -203,12 +203,12 @@ class RoutedControllerTest {
         controller.onLeaderChange();
         assertThat(channel.sent).hasSize(3);
         assertThat(channel.last().to).isEqualTo(node(3));
-        channel.sent.get(1).answer(done(1000, 0));
+        channel.sent.get(1).respond(done(1000, 0));
         assertThat(call).as("the old leader's answer").isNotDone();
-        channel.last().answer(done(6, 0));
+        channel.last().respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
-        channel.sent.get(0).answer(done(7, 0));
-        assertThat(patient).isCompletedWithValue(7);
+        channel.sent.get(0).respond(done(7, 0));
+        assertThat(withLongTimeout).isCompletedWithValue(7);
     }
 
     @Test
@@ -219,7 +219,7 @@ class RoutedControllerTest {
         host.leader(3, 4);
         controller.onLeaderChange();
         assertThat(channel.only().to).isEqualTo(node(3));
-        channel.only().answer(done(6, 0));
+        channel.only().respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
     }
 
@@ -239,8 +239,8 @@ class RoutedControllerTest {
     @Test
     void whatThisNodeHasNotFinishedInTimeIsIndeterminate() {
         CommandType<Integer, Integer> endless =
-                CommandType.of(902, "endless", MirrorWait.NONE, once.question(), answerCodec());
-        host.runs((type, asked) -> new CompletableFuture<>());
+                CommandType.of(902, "endless", MirrorWait.NONE, once.request(), responseCodec());
+        host.runs((type, requested) -> new CompletableFuture<>());
         CompletableFuture<Integer> call = controller.submit(endless, 5);
         host.leader(HERE, 1);
         controller.onLeaderChange();
@@ -262,17 +262,17 @@ class RoutedControllerTest {
     void followsTheLeaderThatANodeNamesIfItIsNews() {
         host.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
-        channel.only().answer(CommandCodec.encode(new Answer.NotLeading(2, Optional.of(node(3)))));
+        channel.only().respond(CommandCodec.encode(new ControllerResponse.NotLeading(2, Optional.of(node(3)))));
         assertThat(channel.last().to).isEqualTo(node(3));
-        channel.last().answer(CommandCodec.encode(new Answer.NotLeading(3, Optional.of(node(4)))));
+        channel.last().respond(CommandCodec.encode(new ControllerResponse.NotLeading(3, Optional.of(node(4)))));
         assertThat(channel.sent).as("only one such step without a pause").hasSize(2);
         time.advance(LIMITS.longestPauseMs());
         assertThat(channel.last().to).isEqualTo(node(2));
-        channel.last().answer(CommandCodec.encode(new Answer.NotLeading(1, Optional.of(node(4)))));
+        channel.last().respond(CommandCodec.encode(new ControllerResponse.NotLeading(1, Optional.of(node(4)))));
         assertThat(channel.sent).hasSize(3);
         host.leader(3, 4);
         controller.onLeaderChange();
-        channel.last().answer(done(6, 0));
+        channel.last().respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
     }
 
@@ -285,16 +285,16 @@ class RoutedControllerTest {
         assertThat(channel.only().to).isEqualTo(node(2));
         time.advance(1);
         assertThat(channel.last().to).isEqualTo(node(3));
-        channel.last().answer(CommandCodec.encode(new Answer.NotLeading(1, Optional.of(node(2)))));
+        channel.last().respond(CommandCodec.encode(new ControllerResponse.NotLeading(1, Optional.of(node(2)))));
         time.advance(100);
         assertThat(channel.last().to).isEqualTo(node(4));
-        channel.last().answer(CommandCodec.encode(new Answer.NotLeading(2, Optional.of(node(3)))));
+        channel.last().respond(CommandCodec.encode(new ControllerResponse.NotLeading(2, Optional.of(node(3)))));
         assertThat(host.named()).containsExactly("3 in 2");
         assertThat(channel.sent).hasSize(4);
         assertThat(channel.last().to).isEqualTo(node(3));
-        channel.sent.get(0).answer(done(1000, 0));
+        channel.sent.get(0).respond(done(1000, 0));
         assertThat(call).as("the old leader's answer").isNotDone();
-        channel.last().answer(done(6, 0));
+        channel.last().respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
         assertThat(time.pending()).isZero();
     }
@@ -312,7 +312,7 @@ class RoutedControllerTest {
                 .filter(one -> one.to.equals(node(3)))
                 .findFirst()
                 .orElseThrow();
-        scouting.answer(done(6, 0));
+        scouting.respond(done(6, 0));
         assertThat(call).isCompletedWithValue(6);
         int sent = channel.sent.size();
         time.advance(LIMITS.withinMs());
@@ -320,11 +320,11 @@ class RoutedControllerTest {
     }
 
     @Test
-    void nobodyElseIsAskedForWhatTheLeaderAnswersInTimeOrWhatCanWait() {
+    void nobodyElseIsAskedForWhatTheLeaderServesInTimeOrWhatCanWait() {
         host.leader(2, 1);
         host.voters(HERE, 2, 3);
         CompletableFuture<Integer> urgently = controller.submit(urgent, 5);
-        channel.only().answer(done(6, 0));
+        channel.only().respond(done(6, 0));
         assertThat(urgently).isCompletedWithValue(6);
         controller.submit(repeatable, 5);
         time.advance(1_000);
@@ -336,12 +336,12 @@ class RoutedControllerTest {
         host.leader(2, 1);
         for (ErrorKind kind : ErrorKind.values()) {
             CompletableFuture<Integer> call = controller.submit(once, 5);
-            channel.last().answer(CommandCodec.encode(new Answer.Failed(kind, "as there")));
+            channel.last().respond(CommandCodec.encode(new ControllerResponse.Failed(kind, "as there")));
             if (kind == ErrorKind.UNAVAILABLE) {
                 assertThat(call).isNotDone();
-                channel.last().answer(done(1, 0));
+                channel.last().respond(done(1, 0));
                 time.advance(LIMITS.longestPauseMs());
-                channel.last().answer(done(1, 0));
+                channel.last().respond(done(1, 0));
                 assertThat(call).isCompletedWithValue(1);
             } else {
                 assertThat(failure(call).kind()).isEqualTo(kind);
@@ -349,8 +349,8 @@ class RoutedControllerTest {
             }
         }
         CompletableFuture<Integer> call = controller.submit(once, 5);
-        channel.last().answer(CommandCodec.encode(Answer.of(new TopicExistsException("is there"))));
-        assertThat(call.handle((answer, error) -> FreshetException.unwrap(error))
+        channel.last().respond(CommandCodec.encode(ControllerResponse.of(new TopicExistsException("is there"))));
+        assertThat(call.handle((response, error) -> FreshetException.unwrap(error))
                         .join())
                 .isInstanceOf(TopicExistsException.class)
                 .hasMessage("is there");
@@ -365,15 +365,15 @@ class RoutedControllerTest {
                 MirrorWait.NONE,
                 (short) 3,
                 Codec.of(
-                        (out, asked) -> {
-                            out.writeInt(asked);
+                        (out, requested) -> {
+                            out.writeInt(requested);
                             if (out.version() >= 3) {
                                 out.writeString("more");
                             }
                         },
                         WireReader::readInt),
-                answerCodec(),
-                asked -> false,
+                responseCodec(),
+                requested -> false,
                 true,
                 0,
                 false);
@@ -382,21 +382,22 @@ class RoutedControllerTest {
         other.leader(2, 1);
         CommandService older = service(other, List.of(once.atVersion(2)));
         CompletableFuture<Integer> call = controller.submit(newer, 5);
-        channel.only().answer(older.answer(channel.only().command).join());
+        channel.only().respond(older.handle(channel.only().command).join());
         assertThat(channel.sent).hasSize(2);
-        channel.last().answer(older.answer(channel.last().command).join());
+        channel.last().respond(older.handle(channel.last().command).join());
         assertThat(call).isCompletedWithValue(6);
     }
 
     @Test
-    void saysWhomToUpgradeIfTheOtherNodeDoesNotKnowTheCommand() {
+    void reportsWhomToUpgradeIfTheOtherNodeDoesNotKnowTheCommand() {
         host.leader(2, 1);
         FakeHost other = new FakeHost(2);
         runsHere(other);
         other.leader(2, 1);
         CompletableFuture<Integer> call = controller.submit(once, 5);
         channel.only()
-                .answer(service(other, List.of()).answer(channel.only().command).join());
+                .respond(
+                        service(other, List.of()).handle(channel.only().command).join());
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.INVALID);
         assertThat(failure(call))
                 .hasMessageContaining("Controller node 2 does not support")
@@ -405,48 +406,49 @@ class RoutedControllerTest {
     }
 
     @Test
-    void aServiceRefusesCommandsOfOtherClustersAndNodesThatDoNotLead() {
+    void aServiceRejectsCommandsOfOtherClustersAndNodesThatDoNotLead() {
         CommandService service = service(host, List.of(once));
         host.leader(3, 7);
         ByteBuffer mine = CommandCodec.encode(once, (short) 0, FakeHost.CLUSTER, 5);
-        assertThat(CommandCodec.answer("once", service.answer(mine).join()))
-                .isEqualTo(new Answer.NotLeading(7, Optional.of(node(3))));
+        assertThat(CommandCodec.response("once", service.handle(mine).join()))
+                .isEqualTo(new ControllerResponse.NotLeading(7, Optional.of(node(3))));
         host.leader(HERE, 8);
         ByteBuffer foreign = CommandCodec.encode(once, (short) 0, "another", 5);
-        assertThat(CommandCodec.answer("once", service.answer(foreign).join()))
-                .isInstanceOfSatisfying(Answer.Failed.class, failed -> {
+        assertThat(CommandCodec.response("once", service.handle(foreign).join()))
+                .isInstanceOfSatisfying(ControllerResponse.Failed.class, failed -> {
                     assertThat(failed.kind()).isEqualTo(ErrorKind.INVALID);
                     assertThat(failed.message()).contains("cluster another");
                 });
-        assertThat(CommandCodec.answer(
-                        "once", service.answer(ByteBuffer.allocate(3)).join()))
+        assertThat(CommandCodec.response(
+                        "once", service.handle(ByteBuffer.allocate(3)).join()))
                 .isInstanceOfSatisfying(
-                        Answer.Failed.class, failed -> assertThat(failed.kind()).isEqualTo(ErrorKind.INVALID));
+                        ControllerResponse.Failed.class,
+                        failed -> assertThat(failed.kind()).isEqualTo(ErrorKind.INVALID));
         assertThat(ranHere).isEmpty();
     }
 
     @Test
-    void refusesWhatIsTooLargeAndTooMuch() {
+    void rejectsWhatIsTooLargeAndTooMuch() {
         host.leader(2, 1);
         CommandType<String, Integer> large = CommandType.of(
                 901,
                 "large",
                 MirrorWait.NONE,
                 Codec.of(WireWriter::writeString, WireReader::readString),
-                answerCodec());
+                responseCodec());
         assertThat(failure(controller.submit(large, "x".repeat(1_000))).kind()).isEqualTo(ErrorKind.INVALID);
         List<CompletableFuture<Integer>> calls = new ArrayList<>();
         for (int i = 0; i < LIMITS.maxWaiting(); i++) {
             calls.add(controller.submit(once, i));
         }
         assertThat(failure(controller.submit(once, 9)).kind()).isEqualTo(ErrorKind.THROTTLED);
-        channel.last().answer(done(1, 0));
+        channel.last().respond(done(1, 0));
         assertThat(calls.get(2)).isCompleted();
         assertThat(controller.submit(once, 9)).isNotDone();
     }
 
     @Test
-    void closingFailsWhatIsUnderWay() {
+    void closingFailsWhatIsInProgress() {
         CompletableFuture<Integer> waiting = controller.submit(once, 5);
         host.leader(2, 1);
         CompletableFuture<Integer> sent = controller.submit(once, 5);
@@ -463,17 +465,17 @@ class RoutedControllerTest {
         return new CommandService(host, CommandTypes.of(types), new SimpleMeterRegistry());
     }
 
-    private ByteBuffer done(int answer, long offset) {
-        return CommandCodec.encodeDone(once, (short) 0, offset, answer);
+    private ByteBuffer done(int response, long offset) {
+        return CommandCodec.encodeDone(once, (short) 0, offset, response);
     }
 
     private static FreshetException failure(CompletableFuture<?> call) {
         assertThat(call).isCompletedExceptionally();
         return (FreshetException)
-                call.handle((answer, error) -> FreshetException.unwrap(error)).join();
+                call.handle((response, error) -> FreshetException.unwrap(error)).join();
     }
 
-    /** Keeps what is sent until the test answers. */
+    /** Holds sent commands until the test responds. */
     private static final class ScriptedChannel implements CommandChannel {
         private final List<Sending> sent = new ArrayList<>();
         private @Nullable ErrorKind failAllWith;
@@ -486,7 +488,7 @@ class RoutedControllerTest {
             if (failAllWith != null) {
                 sending.fail(failAllWith, "refused");
             }
-            return sending.answer;
+            return sending.respond;
         }
 
         private Sending only() {
@@ -504,13 +506,13 @@ class RoutedControllerTest {
         }
     }
 
-    private record Sending(Node to, ByteBuffer command, CompletableFuture<ByteBuffer> answer) {
-        private void answer(ByteBuffer bytes) {
-            answer.complete(bytes);
+    private record Sending(Node to, ByteBuffer command, CompletableFuture<ByteBuffer> respond) {
+        private void respond(ByteBuffer bytes) {
+            respond.complete(bytes);
         }
 
         private void fail(ErrorKind kind, String message) {
-            answer.completeExceptionally(new FreshetException(kind, message));
+            respond.completeExceptionally(new FreshetException(kind, message));
         }
     }
 }

@@ -9,8 +9,8 @@ import io.freshet.common.stream.SegmentReplacement.NewObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.TableSize;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.ObjectRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
@@ -126,12 +126,12 @@ class ManifestCountersTest {
     @Test
     void areDerivedFromAManifestThatTheLeaderSends() {
         change(100);
-        Holdings holdings = Objects.requireNonNull(partialStore.holdings());
-        holdings.release(List.of(1L));
+        ManifestCoverage coverage = Objects.requireNonNull(partialStore.coverage());
+        coverage.release(List.of(1L));
         change(100);
 
-        holdings.begin(1, nextOffset - 1).addPage(state.manifests().segments(1, 0, ALL), nextOffset - 1, true);
-        holdings.settle(nextOffset - 1);
+        coverage.begin(1, nextOffset - 1).addPage(state.manifests().segments(1, 0, ALL), nextOffset - 1, true);
+        coverage.settle(nextOffset - 1);
 
         requireExactManifests(partial.manifests());
         change(100);
@@ -229,13 +229,13 @@ class ManifestCountersTest {
                 stream, startOffset, endOffset, nextObjectId, random.nextInt(100), timestampMs, timestampMs);
     }
 
-    private void apply(List<OwnRecord> records) {
+    private void apply(List<FreshetRecord> records) {
         Batch<ApiMessageAndVersion> batch = Batch.data(
                 nextOffset,
                 1,
                 0,
                 100,
-                records.stream().map(OwnRecord::versioned).toList());
+                records.stream().map(FreshetRecord::versioned).toList());
         nextOffset = batch.lastOffset() + 1;
         state.apply(List.of(batch).iterator());
         partial.apply(List.of(batch).iterator());

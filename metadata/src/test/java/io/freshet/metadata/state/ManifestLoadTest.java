@@ -25,20 +25,20 @@ class ManifestLoadTest {
             log.goOn(random.nextInt(40));
             ManifestLoad load = new ManifestLoad(STREAM, log.applied);
             while (!load.hasAllPages()) {
-                int ahead = random.nextInt(6); // the leader has more than this node, or answered long ago
-                log.tell(load, random.nextInt(8));
+                int ahead = random.nextInt(6); // the leader is ahead of this node, or its response is old
+                log.report(load, random.nextInt(8));
                 long offset = Math.max(load.sinceOffset(), log.applied - 4 + ahead);
                 log.goOn((int) Math.max(0, offset - log.newest()));
                 log.page(load, offset, 1 + random.nextInt(4));
             }
             log.goOn((int) Math.max(0, load.readableAt() - log.newest()));
-            log.tell(load, (int) (log.newest() - log.applied));
+            log.report(load, (int) (log.newest() - log.applied));
             assertThat(load.finish()).as("seed %d", seed).containsExactlyElementsOf(log.manifest(log.applied));
         }
     }
 
     @Test
-    void refusesPagesThatCannotBeRight() {
+    void rejectsPagesThatCannotBeRight() {
         ManifestLoad load = new ManifestLoad(STREAM, 10);
         StreamSegment segment = new StreamSegment(STREAM, 5, 6, 1, 1, 1, 1);
         assertThatThrownBy(() -> load.addPage(List.of(segment), 9, true)).isInstanceOf(FreshetException.class);
@@ -131,7 +131,7 @@ class ManifestLoadTest {
         }
 
         /** This node applies so many more. */
-        void tell(ManifestLoad load, int count) {
+        void report(ManifestLoad load, int count) {
             goOn((int) Math.max(0, applied + count - newest()));
             for (int i = 0; i < count; i++) {
                 applied++;

@@ -52,7 +52,7 @@ public final class Body {
         return out;
     }
 
-    /** {@code lengthBytes} bytes from {@code position}, which must lie inside. */
+    /** Returns {@code lengthBytes} bytes starting at {@code position}. The range must be within the body. */
     public Body part(long position, long lengthBytes) {
         if (position < 0 || lengthBytes < 0 || position + lengthBytes > sizeBytes) {
             throw new IndexOutOfBoundsException(

@@ -3,13 +3,13 @@ package io.freshet.objectstore.driver;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.ObjectStore.ScanPage;
 import io.freshet.objectstore.ObjectStore.ScanPosition;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.StoreArguments;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -18,25 +18,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a kind of store must be able to do: each call is one try. Arguments were checked by the caller ({@link
- * io.freshet.objectstore.retry.RetryingObjectStore}), which also retries and settles lost answers. Safe for use by many
- * threads. Futures fail with a FreshetException; UNAVAILABLE means that the call may or may not have taken effect,
- * every other kind that it has not.
+ * The operations that each type of store implements. Each call is a single attempt. The caller
+ * ({@link io.freshet.objectstore.retry.RetryingObjectStore}) validates arguments, retries, and resolves lost responses. Thread-safe.
+ * Futures fail with a FreshetException: UNAVAILABLE means that the call may have taken effect, and any other kind that it has not.
  */
 public interface StoreDriver extends AutoCloseable {
     /** Writes the object whole, signed with {@code nonce}; durable when complete. */
     CompletableFuture<Void> put(String key, Body body, String nonce);
 
-    /** Whether {@link #putPieces} is a way of its own to write an object without having all of it in memory. */
-    default boolean streamsPieces() {
+    /** Whether {@link #putChunks} is a way of its own to write an object without having all of it in memory. */
+    default boolean streamsChunks() {
         return false;
     }
 
     /**
-     * Writes the object from its pieces, signed with {@code nonce}; durable when complete. Called only if {@link
-     * #streamsPieces}. Retries what it can by itself, because the source gives each piece once.
+     * Writes the object from chunks, tagged with {@code nonce}; durable on completion. Called only if {@link #streamsChunks}. The driver
+     * retries internally where possible, because the source provides each chunk only once.
      */
-    default CompletableFuture<Void> putPieces(String key, PieceSource source, String nonce) {
+    default CompletableFuture<Void> putChunks(String key, ChunkSource source, String nonce) {
         return CompletableFuture.failedFuture(new FreshetException(
                 ErrorKind.INTERNAL,
                 describe() + " does not support chunked uploads; collect the chunks and put the whole object"));
@@ -54,8 +53,8 @@ public interface StoreDriver extends AutoCloseable {
     CompletableFuture<Author> authorOf(String key, String nonce);
 
     /**
-     * Fills {@code target} from its position to its limit with bytes from {@code position} on, and touches it no more
-     * once the future is complete. CORRUPT if the object is shorter; UNAVAILABLE if the answer broke off.
+     * Fills the remaining space of {@code target} with the bytes starting at {@code position}, and does not access it after the future
+     * completes. Fails with CORRUPT if the object is too short, and with UNAVAILABLE if the response is interrupted.
      */
     CompletableFuture<Void> read(String key, long position, ByteBuffer target);
 

@@ -21,11 +21,11 @@ public record Fault(Effect effect, long delayMs) {
         NONE,
         /** The request never reaches the store: UNAVAILABLE, nothing happened. */
         LOST_REQUEST,
-        /** The request takes effect, but its answer never comes: UNAVAILABLE. */
-        LOST_ANSWER,
-        /** The store answers 503 slow-down: THROTTLED, nothing happened. */
+        /** The request takes effect, but its response is lost: UNAVAILABLE. */
+        LOST_RESPONSE,
+        /** The store responds with 503 slow-down and the request has no effect: THROTTLED. */
         SLOW_DOWN,
-        /** A read stops half-way with UNAVAILABLE; other requests: as LOST_ANSWER. */
+        /** A read stops half-way with UNAVAILABLE; other requests: as LOST_RESPONSE. */
         TRUNCATED,
         /** A read succeeds with one bit changed; other requests go through. */
         BIT_FLIP

@@ -108,7 +108,7 @@ public final class FaultyDriver implements StoreDriver {
         return switch (effect) {
             case NONE, BIT_FLIP -> request.get();
             case LOST_REQUEST -> CompletableFuture.failedFuture(unavailable(op, key, "was lost in transit"));
-            case LOST_ANSWER, TRUNCATED ->
+            case LOST_RESPONSE, TRUNCATED ->
                 request.get()
                         .thenCompose(done -> CompletableFuture.failedFuture(unavailable(op, key, "lost its response")));
             case SLOW_DOWN ->

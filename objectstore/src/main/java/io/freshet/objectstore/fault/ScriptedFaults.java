@@ -24,7 +24,7 @@ public final class ScriptedFaults implements Faults {
         return this;
     }
 
-    /** From the end of the script of {@code op} on, until told otherwise: {@code fault}. */
+    /** Injects {@code fault} into every {@code op} after its script is exhausted, until this is changed. */
     public synchronized ScriptedFaults always(Op op, Fault fault) {
         standing.put(op, fault);
         return this;

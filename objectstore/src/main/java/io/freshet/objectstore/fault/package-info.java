@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Trouble on purpose, for tests and simulation: late, lost, refused and damaged requests, decided by a seed or a script. It
- * has no threads of its own.
+ * Fault injection for tests and simulation: a seed or a script decides which requests are delayed, lost, rejected or corrupted. The package
+ * starts no threads.
  */
 @NullMarked
 package io.freshet.objectstore.fault;

@@ -25,7 +25,7 @@ final class BodyWriter {
     }
 
     /** @param channel of {@code file}; the bytes are durable when the caller has forced it */
-    void append(Path file, FileChannel channel, Body body, DiskPace.Steps steps) throws IOException {
+    void append(Path file, FileChannel channel, Body body, DiskThrottle.Steps steps) throws IOException {
         long start = channel.size();
         long headBytes = DirectIo.alignUp(start) - start;
         long alignedBytes = (body.sizeBytes() - headBytes) / DirectIo.ALIGNMENT_BYTES * DirectIo.ALIGNMENT_BYTES;

@@ -29,13 +29,13 @@ final class DeletedFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletedFiles.class);
 
-    private final DiskPace.Steps steps;
+    private final DiskThrottle.Steps steps;
     private final Clock clock;
     private final LongSupplier freeBytes;
     private final Executor executor;
     private volatile boolean isHurried;
 
-    DeletedFiles(DiskPace.Steps steps, Clock clock, LongSupplier freeBytes, Executor executor) {
+    DeletedFiles(DiskThrottle.Steps steps, Clock clock, LongSupplier freeBytes, Executor executor) {
         this.steps = steps;
         this.clock = clock;
         this.freeBytes = freeBytes;

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes large files past the page cache (O_DIRECT). Filling the page cache can take half of a busy broker's
- * CPU, and brokers have caches of their own. Bytes go through an aligned buffer, of which there is one for each transfer under way.
- * Blocking; safe for use by many threads.
+ * Reads and writes large files with O_DIRECT. Filling the page cache can take half of a busy broker's CPU, and brokers have their own
+ * caches. Each transfer in progress uses one aligned buffer. Blocking and thread-safe.
  */
 final class DirectIo {
     /** Direct transfers begin and end at multiples of this. */
@@ -33,7 +32,7 @@ final class DirectIo {
     private static final int BUFFER_BYTES = (1 << 20) + 2 * ALIGNMENT_BYTES;
 
     /** A whole number of paced steps. */
-    private static final int WRITE_BYTES = 4 * DiskPace.STEP_BYTES;
+    private static final int WRITE_BYTES = 4 * DiskThrottle.STEP_BYTES;
 
     /** For fewer bytes, a copy costs less than separate reads of the unaligned ends. */
     private static final int MIN_IN_PLACE_BYTES = 256 << 10;
@@ -76,7 +75,7 @@ final class DirectIo {
     }
 
     /** Both {@code position} and the size of {@code body} must be aligned. */
-    void write(FileChannel direct, long position, Body body, DiskPace.Steps steps) throws IOException {
+    void write(FileChannel direct, long position, Body body, DiskThrottle.Steps steps) throws IOException {
         ByteBuffer buffer = takeBuffer();
         try {
             long at = position;
@@ -98,7 +97,7 @@ final class DirectIo {
     }
 
     /** Returns the position after the bytes. */
-    private static long drain(ByteBuffer buffer, FileChannel direct, long position, DiskPace.Steps steps)
+    private static long drain(ByteBuffer buffer, FileChannel direct, long position, DiskThrottle.Steps steps)
             throws IOException {
         int end = buffer.flip().limit();
         while (buffer.position() < end) {

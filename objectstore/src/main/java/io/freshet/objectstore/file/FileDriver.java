@@ -5,11 +5,11 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import java.io.IOException;
@@ -34,11 +34,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Objects as files below one directory: key {@code a/b} is the file {@code a/b}. Creation is atomic between processes
- * on the same file system; after another process has replaced an object, reads may return the old content until the next
- * {@link #stat} of its key, because files are kept open. Blocking work runs on bounded pools of this store's own.
- * Reads, uploads and objects that are written in pieces have one each, so that neither many reads nor paced writes delay the slots of an
- * S3 WAL. When a queue is full, calls are THROTTLED.
+ * Stores objects as files under one directory: key {@code a/b} is the file {@code a/b}. Creation is atomic across processes on the same
+ * file system. Files are kept open, so after another process replaces an object, reads may return the old content until the next
+ * {@link #stat} of its key. Blocking work runs on the store's own bounded pools. Reads, uploads and chunked writes have one pool each, so
+ * that neither heavy reads nor paced writes delay the slots of an S3 WAL. Calls fail with THROTTLED when a queue is full.
  */
 public final class FileDriver implements StoreDriver {
     private static final int QUEUE_LENGTH = 4096;
@@ -51,10 +50,10 @@ public final class FileDriver implements StoreDriver {
     private final OpenFiles openFiles;
     private final ExecutorService readPool;
     private final ExecutorService uploadPool;
-    private final ExecutorService piecePool;
+    private final ExecutorService chunkPool;
     private final ExecutorService pool;
     private final ExecutorService freeingThread;
-    private final DiskPace pace;
+    private final DiskThrottle pace;
     private final DeletedFiles deletedFiles;
 
     private FileDriver(Path root, ObjectFiles files, DirectIo directIo, FileSettings settings, Clock clock) {
@@ -63,10 +62,10 @@ public final class FileDriver implements StoreDriver {
         this.openFiles = new OpenFiles(settings.openFiles(), directIo);
         this.readPool = Threads.pool("freshet-file-read", settings.readThreads(), QUEUE_LENGTH);
         this.uploadPool = Threads.pool("freshet-file-upload", settings.threads(), QUEUE_LENGTH);
-        this.piecePool = Threads.pool("freshet-file-piece", settings.threads(), QUEUE_LENGTH);
+        this.chunkPool = Threads.pool("freshet-file-piece", settings.threads(), QUEUE_LENGTH);
         this.pool = Threads.pool("freshet-file-store", settings.threads(), QUEUE_LENGTH);
         this.freeingThread = Threads.pool("freshet-file-free", 1, QUEUE_LENGTH);
-        this.pace = new DiskPace(clock, LockSupport::parkNanos, settings.pace());
+        this.pace = new DiskThrottle(clock, LockSupport::parkNanos, settings.pace());
         this.deletedFiles = new DeletedFiles(pace.background(), clock, root.toFile()::getUsableSpace, freeingThread);
         if (!settings.pace()) {
             deletedFiles.hurry();
@@ -90,7 +89,7 @@ public final class FileDriver implements StoreDriver {
     public CompletableFuture<Void> put(String key, Body body, String nonce) {
         return run(uploadPool, "put", key, () -> {
             Path target = files.pathOf(key);
-            try (DiskPace.Upload upload = pace.upload()) {
+            try (DiskThrottle.Upload upload = pace.upload()) {
                 files.replace(target, body, nonce, upload);
             }
             openFiles.invalidate(target);
@@ -99,12 +98,12 @@ public final class FileDriver implements StoreDriver {
     }
 
     @Override
-    public boolean streamsPieces() {
+    public boolean streamsChunks() {
         return true;
     }
 
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source, String nonce) {
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source, String nonce) {
         return appendFrom(key, source, nonce)
                 .thenCompose(nothing -> run("put", key, () -> {
                     Path target = files.pathOf(key);
@@ -117,11 +116,11 @@ public final class FileDriver implements StoreDriver {
                 .thenCompose(outcome -> outcome);
     }
 
-    private CompletableFuture<Void> appendFrom(String key, PieceSource source, String nonce) {
+    private CompletableFuture<Void> appendFrom(String key, ChunkSource source, String nonce) {
         return source.next()
-                .thenCompose(piece -> run(piecePool, "put", key, () -> {
-                    files.append(Body.of(piece), nonce, pace.background());
-                    return PieceSource.sizeBytes(piece) == 0;
+                .thenCompose(chunk -> run(chunkPool, "put", key, () -> {
+                    files.append(Body.of(chunk), nonce, pace.background());
+                    return ChunkSource.sizeBytes(chunk) == 0;
                 }))
                 .thenCompose(isEnd -> isEnd ? CompletableFuture.completedFuture(null) : appendFrom(key, source, nonce));
     }
@@ -165,7 +164,7 @@ public final class FileDriver implements StoreDriver {
             try {
                 readOpenFile(key, position, target);
             } catch (FreshetException tooShort) {
-                // A deleted file is truncated even while it is open here, so only a newly opened one tells the truth.
+                // A deleted file is truncated even while it is open here, so reopen it to get its current state.
                 openFiles.invalidate(files.pathOf(key));
                 readOpenFile(key, position, target.limit(limit).position(start));
             }
@@ -295,7 +294,7 @@ public final class FileDriver implements StoreDriver {
     public void close() {
         Threads.stop(readPool, STOP_TIMEOUT);
         Threads.stop(uploadPool, STOP_TIMEOUT);
-        Threads.stop(piecePool, STOP_TIMEOUT);
+        Threads.stop(chunkPool, STOP_TIMEOUT);
         Threads.stop(pool, STOP_TIMEOUT);
         deletedFiles.hurry();
         Threads.stop(freeingThread, STOP_TIMEOUT);

@@ -4,13 +4,13 @@ package io.freshet.objectstore.file;
 import java.nio.file.Path;
 
 /**
- * How a file store works.
+ * The settings of a file store.
  *
- * @param root directory of the objects
- * @param threads threads for uploads, as many for objects that are written in pieces, and as many for all else but reads
- * @param readThreads threads for reads
- * @param openFiles files kept open for reading
- * @param direct whether large files go past the page cache, where the file system allows that
- * @param pace whether large writes and deletions pause to leave the disk to a WAL
+ * @param root the directory of the objects
+ * @param threads the size of each of the pools for uploads, for chunked writes, and for all other calls except reads
+ * @param readThreads the number of threads for reads
+ * @param openFiles the number of files kept open for reading
+ * @param direct whether large files bypass the page cache, if the file system supports it
+ * @param pace whether large writes and deletions pause to leave disk bandwidth for a WAL
  */
 public record FileSettings(Path root, int threads, int readThreads, int openFiles, boolean direct, boolean pace) {}

@@ -13,8 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One walk over the files below a root in the order of their keys. A directory sorts as its name and '/', so that the
- * order is that of whole keys. Directories that cannot hold an answer are not opened. Used by one thread.
+ * Traverses the files under a root in key order. A directory sorts as its name followed by '/', which matches the order of complete keys.
+ * Directories that cannot contain a match are not opened. Not thread-safe.
  */
 final class KeyWalk {
     private final String prefix;
@@ -86,7 +86,7 @@ final class KeyWalk {
             found.add(new ObjectStat(
                     child.key, attributes.size(), attributes.lastModifiedTime().toMillis()));
         } catch (NoSuchFileException e) {
-            // Deleted since its directory was read: no longer part of the answer.
+            // The file was deleted after its directory was read, so omit it.
             return;
         }
     }

@@ -52,8 +52,8 @@ final class ObjectFiles {
     }
 
     /**
-     * Removes deleted objects, and temporary files last changed before {@code oldestMs}. Makes nothing: a folder that is missing may be a volume
-     * that is not mounted, which whoever opens the store can find out before the first write.
+     * Removes deleted objects, and temporary files last modified before {@code oldestMs}. It creates nothing, because a missing directory
+     * may be an unmounted volume, which the caller can detect before the first write.
      */
     void prepare(long oldestMs) throws IOException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
@@ -89,7 +89,7 @@ final class ObjectFiles {
     }
 
     /** Writes the object, replacing an older one. */
-    void replace(Path target, Body body, String nonce, DiskPace.Steps steps) throws IOException {
+    void replace(Path target, Body body, String nonce, DiskThrottle.Steps steps) throws IOException {
         Path written = writeTemp(body, nonce, steps);
         try {
             place(target, () -> Files.move(written, target, StandardCopyOption.ATOMIC_MOVE));
@@ -99,7 +99,7 @@ final class ObjectFiles {
         syncDirectories(List.of(parentOf(target)));
     }
 
-    /** Writes the object unless there is one; says whether it did. Not paced, because the S3 WAL writes this way. */
+    /** Writes the object if it does not exist, and returns whether it did so. Not paced, because the S3 WAL uses it. */
     boolean create(Path target, Body body, String nonce) throws IOException {
         if (Files.isDirectory(target)) {
             throw new FileSystemException(target.toString(), null, "Is a directory");
@@ -107,7 +107,7 @@ final class ObjectFiles {
         if (Files.exists(target)) {
             return false;
         }
-        Path written = writeTemp(body, nonce, DiskPace.Steps.AT_ONCE);
+        Path written = writeTemp(body, nonce, DiskThrottle.Steps.AT_ONCE);
         try {
             place(target, () -> Files.createLink(target, written));
         } catch (FileAlreadyExistsException e) {
@@ -119,16 +119,16 @@ final class ObjectFiles {
         return true;
     }
 
-    /** A volume that goes away under a running process must not become an empty folder that takes writes. */
-    private void makeTemp() throws IOException {
+    /** A volume that disappears at runtime must not be replaced by an empty directory that accepts writes. */
+    private void createTemp() throws IOException {
         if (!isPrepared) {
             Files.createDirectories(temp);
             isPrepared = true;
         }
     }
 
-    private Path writeTemp(Body body, String nonce, DiskPace.Steps steps) throws IOException {
-        makeTemp();
+    private Path writeTemp(Body body, String nonce, DiskThrottle.Steps steps) throws IOException {
+        createTemp();
         Path written = temp.resolve(nonce);
         try (FileChannel channel = FileChannel.open(
                 written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -143,8 +143,8 @@ final class ObjectFiles {
     }
 
     /** Adds {@code body} to the temporary file of {@code nonce}, which is made if need be. */
-    void append(Body body, String nonce, DiskPace.Steps steps) throws IOException {
-        makeTemp();
+    void append(Body body, String nonce, DiskThrottle.Steps steps) throws IOException {
+        createTemp();
         Path written = temp.resolve(nonce);
         try (FileChannel channel = FileChannel.open(written, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             writer.append(written, channel, body, steps);
@@ -171,7 +171,7 @@ final class ObjectFiles {
     private void place(Path target, Move move) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                makeDirectories(parentOf(target));
+                createDirectories(parentOf(target));
                 move.run();
                 return;
             } catch (FileAlreadyExistsException e) {
@@ -184,13 +184,13 @@ final class ObjectFiles {
         }
     }
 
-    private void makeDirectories(Path directory) throws IOException {
+    private void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
         }
         Path parent = parentOf(directory);
         if (!directory.equals(root)) {
-            makeDirectories(parent);
+            createDirectories(parent);
         }
         try {
             Files.createDirectory(directory);

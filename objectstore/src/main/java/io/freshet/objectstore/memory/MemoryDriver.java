@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Objects on the heap, for tests and simulation. Every call completes before it returns, on the caller's thread. The
- * objects live as long as this instance: {@link #close()} keeps them, so that a test can restart what lies above.
+ * Stores objects on the heap, for tests and simulation. Every call completes synchronously on the caller's thread. The objects live as long
+ * as this instance and survive {@link #close()}, so that a test can restart the layers above.
  */
 public final class MemoryDriver implements StoreDriver {
     private final String name;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.metrics;
 
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.ObjectStore.ScanPage;
 import io.freshet.objectstore.ObjectStore.ScanPosition;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import java.nio.ByteBuffer;
@@ -35,14 +35,14 @@ public final class MeteredDriver implements StoreDriver {
     }
 
     @Override
-    public boolean streamsPieces() {
-        return driver.streamsPieces();
+    public boolean streamsChunks() {
+        return driver.streamsChunks();
     }
 
     /** The driver below counts the requests that it makes. */
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source, String nonce) {
-        return driver.putPieces(key, source, nonce);
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source, String nonce) {
+        return driver.putChunks(key, source, nonce);
     }
 
     @Override

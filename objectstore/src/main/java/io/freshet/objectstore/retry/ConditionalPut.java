@@ -12,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One put-if-absent with its repetitions. Every try bears the same nonce, so whatever a lost answer left behind is
- * recognised: a refusal, or a failure at the end, is settled by asking the store whose nonce the object bears.
+ * One put-if-absent with its retries. All attempts carry the same nonce, which identifies an object that was written despite a lost
+ * response. A rejection or a final failure is resolved by reading the object's nonce from the store.
  *
- * <p>Tries follow one another, so the fields have one writer at a time; each hand-over goes through a future or the
- * scheduler, which orders them.
+ * <p>Attempts are sequential, so the fields have one writer at a time. A future or the scheduler orders each handoff between threads.
  */
 final class ConditionalPut {
     private final StoreDriver driver;
@@ -25,7 +24,7 @@ final class ConditionalPut {
     private final Body body;
     private final String nonce;
     private final CompletableFuture<PutOutcome> result = new CompletableFuture<>();
-    private final FailedTries failed = new FailedTries();
+    private final FailedAttempts failed = new FailedAttempts();
     private int attempts;
     private boolean mayHaveWritten;
 
@@ -68,7 +67,7 @@ final class ConditionalPut {
         }
     }
 
-    /** Finds out whose the object is; {@code failure} is the last try's error, null if the store refused. */
+    /** Determines who wrote the object. {@code failure} is the last attempt's error, or null if the store rejected the put. */
     private void settle(@Nullable FreshetException failure) {
         retries.run("settle", () -> driver.authorOf(key, nonce)).whenComplete((author, error) -> {
             if (error == null && author == Author.SAME_NONCE) {

@@ -28,7 +28,7 @@ public final class Retries {
 
     /** The result of the first try that succeeds, or the error of the last one. */
     public <T> CompletableFuture<T> run(String op, Supplier<CompletableFuture<T>> request) {
-        FailedTries failed = new FailedTries();
+        FailedAttempts failed = new FailedAttempts();
         return RetryLoop.run(request, (failure, failures, retry) -> {
             failed.add(failure);
             if (!mayRetry(failure, failed)) {
@@ -38,12 +38,12 @@ public final class Retries {
         });
     }
 
-    boolean mayRetry(FreshetException failure, FailedTries failed) {
+    boolean mayRetry(FreshetException failure, FailedAttempts failed) {
         return failure.kind().isRetriable() && failed.count() < policy.maxAttempts();
     }
 
     /** Runs {@code next} after the delay that is due after the failed tries. */
-    void later(String op, FailedTries failed, Runnable next) {
+    void later(String op, FailedAttempts failed, Runnable next) {
         meter.countRetry(op);
         scheduler.schedule(policy.delayMs(failed.count(), randomness), next);
     }

@@ -5,8 +5,8 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.StoreArguments;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
@@ -51,12 +51,12 @@ public final class RetryingObjectStore implements ObjectStore {
     }
 
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source) {
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source) {
         return checked(() -> {
             StoreArguments.requireKey(key);
-            return driver.streamsPieces()
-                    ? driver.putPieces(key, source, nextNonce())
-                    : PieceSource.collect(source).thenCompose(body -> put(key, body));
+            return driver.streamsChunks()
+                    ? driver.putChunks(key, source, nextNonce())
+                    : ChunkSource.collect(source).thenCompose(body -> put(key, body));
         });
     }
 

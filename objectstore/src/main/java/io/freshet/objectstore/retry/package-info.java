@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repetition of failed requests with back-off, and the settling of conditional puts whose answer was lost. First tries run
- * on the caller's thread, later ones on the scheduler's.
+ * Retries failed requests with backoff, and resolves conditional puts whose response was lost. First attempts run on the caller's thread,
+ * and retries on the scheduler's.
  */
 @NullMarked
 package io.freshet.objectstore.retry;

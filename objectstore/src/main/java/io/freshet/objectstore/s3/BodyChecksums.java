@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * By what the store verifies the bodies that it gets: CRC32C, which costs next to nothing, or Content-MD5 if it refuses AWS's checksum
- * headers. The first refusal tells. Safe for use by many threads.
+ * Selects the checksum for request bodies: CRC32C, which is very cheap, or Content-MD5 once the store has rejected AWS's checksum headers.
+ * Thread-safe.
  */
 final class BodyChecksums {
     private static final Logger LOG = LoggerFactory.getLogger(BodyChecksums.class);
@@ -30,20 +30,20 @@ final class BodyChecksums {
     }
 
     /**
-     * Sends {@code request}, and once more if only its checksum may have been refused; then the second answer counts.
+     * Sends {@code request}. If it may have been rejected only for its checksum, retries once and returns the second result.
      *
-     * @param op as requests are counted
+     * @param op the operation under which the request is counted
      */
     <T> CompletableFuture<T> send(String op, Request<T> request) {
         if (isMd5) {
             return request.send(true);
         }
         return request.send(false)
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     if (error == null) {
-                        return CompletableFuture.completedFuture(answer);
+                        return CompletableFuture.completedFuture(response);
                     }
-                    if (!S3Errors.mayRefuseChecksum(error)) {
+                    if (!S3Errors.mayRejectChecksum(error)) {
                         return CompletableFuture.<T>failedFuture(error);
                     }
                     meter.countFurther(op);
@@ -52,14 +52,14 @@ final class BodyChecksums {
                 .thenCompose(outcome -> outcome);
     }
 
-    private <T> T learnt(T answer, Throwable refusal) {
+    private <T> T learnt(T response, Throwable rejection) {
         if (!isMd5) {
             isMd5 = true;
             LOG.info(
                     "{} rejects AWS checksums; using Content-MD5 to protect writes instead: {}",
                     settings.describe(),
-                    FreshetException.unwrap(refusal).getMessage());
+                    FreshetException.unwrap(rejection).getMessage());
         }
-        return answer;
+        return response;
     }
 }

@@ -52,8 +52,8 @@ final class BodyPublisher implements AsyncRequestBody {
     }
 
     /**
-     * One pass over the views. {@code demand} counts what was asked for and not yet sent; whoever raises it from zero
-     * is the sender until it is zero again, so {@code next} has one writer at a time.
+     * One pass over the views. {@code demand} counts the items that are requested but not yet sent. The thread that raises it from zero
+     * sends until it is zero again, so {@code next} has one writer at a time.
      */
     private static final class Sending implements Subscription {
         private final Subscriber<? super ByteBuffer> subscriber;

@@ -19,7 +19,7 @@ public record Encryption(
     public static final String KMS = "aws:kms";
     public static final String KMS_TWICE = "aws:kms:dsse";
 
-    /** Whatever the bucket does by itself. */
+    /** The bucket's default encryption. */
     public static final Encryption OF_BUCKET = new Encryption(null, null);
 
     void addTo(PutObjectRequest.Builder request) {

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
- * One object going up in parts, several at once, each retried by itself. When a part fails for good, the others stop and
- * the upload is aborted. Parts are taken by an atomic counter, each result has its own slot.
+ * Uploads one object in concurrent parts, which are retried independently. If a part fails permanently, the others stop and the upload is
+ * aborted. Parts are claimed through an atomic counter, and each result is stored separately.
  */
 final class MultipartUpload {
     private static final int MAX_PARTS = 10_000;

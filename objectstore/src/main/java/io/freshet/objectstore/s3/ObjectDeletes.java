@@ -20,9 +20,9 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 
 /**
- * Deletes objects: all in one request, or each in its own if the store refuses the former. Some want a Content-MD5 in it (older
- * MinIO), some refuse the checksum that the SDK always adds, some do not know it. Ceph up to version 16 asks for a right on the whole bucket
- * for it, which a policy for one prefix does not give. Safe for use by many threads.
+ * Deletes objects in one batch request, or individually if the store rejects batches. Some stores require Content-MD5 (older MinIO), some
+ * reject the checksum that the SDK always adds, and some do not support the request. Ceph up to version 16 requires a permission on the
+ * whole bucket, which a policy for one prefix does not grant. Thread-safe.
  */
 final class ObjectDeletes {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectDeletes.class);
@@ -54,9 +54,9 @@ final class ObjectDeletes {
                 .toList();
         return client.deleteObjects(r ->
                         r.bucket(settings.bucket()).delete(d -> d.objects(all).quiet(true)))
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     if (error == null) {
-                        return CompletableFuture.completedFuture(new DeleteOutcome(failuresOf(answer.errors())));
+                        return CompletableFuture.completedFuture(new DeleteOutcome(failuresOf(response.errors())));
                     }
                     if (S3Errors.isNotUnderstood(error) || S3Errors.isForbidden(error)) {
                         return oneByOne(keys, "").thenApply(outcome -> learnt(outcome, error));
@@ -80,13 +80,13 @@ final class ObjectDeletes {
         return failed;
     }
 
-    private DeleteOutcome learnt(DeleteOutcome outcome, Throwable refusal) {
+    private DeleteOutcome learnt(DeleteOutcome outcome, Throwable rejection) {
         if (!isOneByOne && outcome.failed().isEmpty()) {
             isOneByOne = true;
             LOG.info(
                     "{} rejects multi-object deletes; deleting each object with a separate request: {}",
                     settings.describe(),
-                    FreshetException.unwrap(refusal).getMessage());
+                    FreshetException.unwrap(rejection).getMessage());
         }
         return outcome;
     }
@@ -110,7 +110,7 @@ final class ObjectDeletes {
             meter.countFurther("delete");
         }
         return client.deleteObject(r -> r.bucket(settings.bucket()).key(settings.keyPrefix() + key))
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     if (error != null && !S3Errors.isNotFound(error)) {
                         FreshetException failure = failure(key, error);
                         if (failure.kind().isRetriable()) {

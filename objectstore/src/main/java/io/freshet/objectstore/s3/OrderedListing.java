@@ -176,8 +176,8 @@ final class OrderedListing {
         return response.isTruncated() != null ? response.isTruncated() : token != null && !token.isEmpty();
     }
 
-    private List<ObjectStat> statsOf(ListObjectsV2Response answer) {
-        return answer.contents().stream().map(this::statOf).toList();
+    private List<ObjectStat> statsOf(ListObjectsV2Response response) {
+        return response.contents().stream().map(this::statOf).toList();
     }
 
     private ObjectStat statOf(S3Object object) {

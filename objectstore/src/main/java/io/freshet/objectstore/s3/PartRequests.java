@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-/** The requests of one upload in parts, each retried by itself. Holds no state; safe for use by many threads. */
+/** The requests of one multipart upload, which are retried independently. Stateless and thread-safe. */
 record PartRequests(S3Driver driver, S3Settings settings, String key, String nonce) {
     private static final Logger LOG = LoggerFactory.getLogger(PartRequests.class);
 
@@ -45,9 +45,9 @@ record PartRequests(S3Driver driver, S3Settings settings, String key, String non
                                     .contentMD5(isMd5 ? part.md5Base64() : null)
                                     .overrideConfiguration(driver.timeoutFor(part.sizeBytes())),
                             new BodyPublisher(part))
-                    .thenApply(answer -> CompletedPart.builder()
+                    .thenApply(response -> CompletedPart.builder()
                             .partNumber(number)
-                            .eTag(answer.eTag())
+                            .eTag(response.eTag())
                             .checksumCRC32C(checksum)
                             .build());
         });
@@ -70,7 +70,7 @@ record PartRequests(S3Driver driver, S3Settings settings, String key, String non
                 .thenCompose(outcome -> outcome);
     }
 
-    /** A repeated completion finds no upload when the first one's answer was lost: then the object bears our nonce. */
+    /** If the response to a completion was lost, the retry finds no upload, but the object has this upload's nonce. */
     private CompletableFuture<Void> settle(FreshetException failure) {
         if (failure.kind() != ErrorKind.MISSING && failure.kind() != ErrorKind.UNAVAILABLE) {
             return CompletableFuture.failedFuture(failure);

@@ -23,7 +23,7 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
     private final int wantedBytes;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private volatile @Nullable Subscription subscription;
-    private volatile @Nullable FreshetException refusal;
+    private volatile @Nullable FreshetException rejection;
     private boolean closed;
 
     RangeReader(String name, ByteBuffer target) {
@@ -46,12 +46,12 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
     public void onResponse(GetObjectResponse response) {
         Long length = response.contentLength();
         if (length != null && length < wantedBytes) {
-            refusal = new FreshetException(
+            rejection = new FreshetException(
                     ErrorKind.CORRUPT,
                     name + " returned only " + length + " of the " + wantedBytes
                             + " requested bytes; check the metadata that refers to this range");
         } else if (length != null && length > wantedBytes) {
-            refusal = new FreshetException(
+            rejection = new FreshetException(
                     ErrorKind.INVALID,
                     name + " returned " + length + " bytes instead of " + wantedBytes
                             + "; use a store that supports the Range header");
@@ -71,10 +71,10 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
     @Override
     public void onSubscribe(Subscription s) {
         subscription = s;
-        FreshetException refused = refusal;
-        if (refused != null) {
+        FreshetException rejected = rejection;
+        if (rejected != null) {
             s.cancel();
-            result.completeExceptionally(refused);
+            result.completeExceptionally(rejected);
         } else {
             s.request(Long.MAX_VALUE);
         }

@@ -25,8 +25,9 @@ import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
- * The SDK's client with the threads and credentials that it uses, closed together. The client: Netty, one pool, path style and checksums as set, every call with a timeout, and no retries
- * inside, because ours are around it. Answers complete on the client's event loops.
+ * The SDK client with its threads and credentials, which are closed together. The client uses Netty, one pool, the configured path style
+ * and checksums, and a timeout for every call. SDK retries are disabled because the callers retry. Responses complete on the client's event
+ * loops.
  */
 final class S3Connection implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -120,10 +121,11 @@ final class S3Connection implements AutoCloseable {
     }
 
     /**
-     * The SDK (2.56.0, HttpOrHttp2ChannelPool) forgets some requests whose connection is refused before it ever had one, until another is made:
-     * when the refusal is there before the pool listens to it. They end with the acquisition's timeout.
+     * The SDK (2.56.0, HttpOrHttp2ChannelPool) can stall a request until the next one is sent, if the pool has never had a connection and
+     * the connection is refused before the pool registers its listener. Such requests fail with the acquisition timeout.
      *
-     * <p>The read timeout runs while the store takes in the largest body; each request's own limit is {@link S3Driver#timeoutFor}.
+     * <p>The read timeout includes the time in which the store receives the largest body. The per-request timeout is
+     * {@link S3Driver#timeoutFor}.
      */
     private static NettyNioAsyncHttpClient.Builder httpClient(
             S3Settings settings, Duration timeout, EventLoopGroup eventLoops) {

@@ -3,13 +3,13 @@ package io.freshet.objectstore.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.ObjectStore.ScanPage;
 import io.freshet.objectstore.ObjectStore.ScanPosition;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.metrics.RequestMeter;
@@ -30,9 +30,9 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Objects in a bucket of any S3-compatible store. Needs of the store no more than atomic {@code If-None-Match: *} on
- * PUT, strong consistency and object metadata. Holds no state besides the SDK's clients; answers complete on their event
- * loops. Reads have a client with threads and connections of their own, so that many of them hold up no write.
+ * Stores objects in a bucket of any S3-compatible store. It requires only atomic {@code If-None-Match: *} on PUT, strong consistency and
+ * object metadata. Its only state is the SDK clients, on whose event loops responses complete. Reads use a separate client with its own
+ * threads and connections, so that they do not delay writes.
  */
 public final class S3Driver implements StoreDriver {
     private static final String NONCE_METADATA = "freshet-nonce";
@@ -100,20 +100,20 @@ public final class S3Driver implements StoreDriver {
                         "put",
                         isMd5 -> client.putObject(
                                 putRequest(key, body, nonce, isMd5).build(), new BodyPublisher(body)))
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     failIf(error, "put", key);
                     return null;
                 });
     }
 
     @Override
-    public boolean streamsPieces() {
+    public boolean streamsChunks() {
         return true;
     }
 
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source, String nonce) {
-        return new PieceUpload(
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source, String nonce) {
+        return new ChunkUpload(
                         new PartRequests(this, settings, key, nonce),
                         source,
                         body -> partRetries.run(
@@ -142,7 +142,7 @@ public final class S3Driver implements StoreDriver {
                                         .ifNoneMatch("*")
                                         .build(),
                                 new BodyPublisher(body)))
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     if (error != null && S3Errors.isPreconditionFailed(error)) {
                         return PutOutcome.ALREADY_EXISTS;
                     }
@@ -168,7 +168,7 @@ public final class S3Driver implements StoreDriver {
     @Override
     public CompletableFuture<Author> authorOf(String key, String nonce) {
         return head(key)
-                .thenApply(found -> found.map(answer -> answer.metadata().get(NONCE_METADATA))
+                .thenApply(found -> found.map(response -> response.metadata().get(NONCE_METADATA))
                         .map(seen -> seen.equals(nonce) ? Author.SAME_NONCE : Author.OTHER_NONCE)
                         .orElse(found.isPresent() ? Author.UNSIGNED : Author.NO_OBJECT));
     }
@@ -177,17 +177,17 @@ public final class S3Driver implements StoreDriver {
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
         return head(key)
                 .thenApply(found -> found.map(
-                        answer -> new ObjectStat(key, answer.contentLength(), millis(answer.lastModified()))));
+                        response -> new ObjectStat(key, response.contentLength(), millis(response.lastModified()))));
     }
 
     private CompletableFuture<Optional<HeadObjectResponse>> head(String key) {
         return client.headObject(r -> r.bucket(settings.bucket()).key(fullKey(key)))
-                .handle((answer, error) -> {
+                .handle((response, error) -> {
                     if (error != null && S3Errors.isNotFound(error)) {
                         return Optional.empty();
                     }
                     failIf(error, "stat", key);
-                    return Optional.of(answer);
+                    return Optional.of(response);
                 });
     }
 
@@ -264,7 +264,7 @@ public final class S3Driver implements StoreDriver {
         return meter.measure("settle", 0, () -> authorOf(key, nonce));
     }
 
-    /** One request of a multipart upload: counted as {@code op}, retried by itself. */
+    /** Sends one request of a multipart upload, which is counted as {@code op} and retried independently. */
     <T> CompletableFuture<T> request(String op, String key, long sizeBytes, PartCall<T> call) {
         return partRetries.run(
                 op,
@@ -273,13 +273,13 @@ public final class S3Driver implements StoreDriver {
                         sizeBytes,
                         () -> checksums
                                 .send(op, isMd5 -> call.send(client, isMd5))
-                                .handle((answer, error) -> {
+                                .handle((response, error) -> {
                                     failIf(error, op, key);
-                                    return answer;
+                                    return response;
                                 })));
     }
 
-    /** A request whose body, if it has one, is told by a CRC32C or by an MD5. */
+    /** A request whose body, if any, has a CRC32C or an MD5 checksum. */
     @FunctionalInterface
     interface PartCall<T> {
         CompletableFuture<T> send(S3AsyncClient client, boolean isMd5);

@@ -36,8 +36,7 @@ public final class S3Errors {
             Map.entry("XAmzContentChecksumMismatch", ErrorKind.UNAVAILABLE),
             Map.entry("OperationAborted", ErrorKind.UNAVAILABLE),
             Map.entry("ConditionalRequestConflict", ErrorKind.UNAVAILABLE),
-            Map.entry(
-                    "RequestTimeTooSkewed", ErrorKind.UNAVAILABLE), // the SDK learns the server's time from this answer
+            Map.entry("RequestTimeTooSkewed", ErrorKind.UNAVAILABLE), // the SDK syncs its clock from this response
             Map.entry("ExpiredToken", ErrorKind.DENIED),
             Map.entry("InvalidToken", ErrorKind.DENIED),
             Map.entry("InvalidRange", ErrorKind.CORRUPT));
@@ -64,10 +63,10 @@ public final class S3Errors {
     }
 
     private static ErrorKind kindOf(Throwable error) {
-        if (error instanceof SdkServiceException answer) {
-            String code = code(answer);
+        if (error instanceof SdkServiceException response) {
+            String code = code(response);
             ErrorKind byCode = code == null ? null : KIND_BY_CODE.get(code);
-            return byCode != null ? byCode : kindOfStatus(answer.statusCode());
+            return byCode != null ? byCode : kindOfStatus(response.statusCode());
         }
         if (isTransient(error)) {
             return ErrorKind.UNAVAILABLE;
@@ -100,55 +99,55 @@ public final class S3Errors {
                 || String.valueOf(error.getMessage()).contains("Acquire operation took longer");
     }
 
-    /** Whether the server refused a conditional put because the object exists. */
+    /** Whether the server rejected a conditional put because the object exists. */
     static boolean isPreconditionFailed(Throwable error) {
-        return FreshetException.unwrap(error) instanceof SdkServiceException answer && answer.statusCode() == 412;
+        return FreshetException.unwrap(error) instanceof SdkServiceException response && response.statusCode() == 412;
     }
 
-    /** Whether the server does not do what such a request asks for: it says so, or finds the request wrong. */
+    /** Whether the server does not support the request, which it reports either explicitly or as a bad request. */
     static boolean isNotUnderstood(Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
-        return cause instanceof SdkServiceException answer
-                && (answer.statusCode() == 400 || answer.statusCode() == 501)
+        return cause instanceof SdkServiceException response
+                && (response.statusCode() == 400 || response.statusCode() == 501)
                 && kindOf(cause) == ErrorKind.INVALID;
     }
 
     /** Whether the server knows who asks, and does not let them do it. */
     static boolean isForbidden(Throwable error) {
-        return FreshetException.unwrap(error) instanceof SdkServiceException answer
-                && answer.statusCode() == 403
-                && kindOf(answer) == ErrorKind.DENIED;
+        return FreshetException.unwrap(error) instanceof SdkServiceException response
+                && response.statusCode() == 403
+                && kindOf(response) == ErrorKind.DENIED;
     }
 
     /** Whether that may be because of one of AWS's checksum headers. */
-    static boolean mayRefuseChecksum(Throwable error) {
+    static boolean mayRejectChecksum(Throwable error) {
         return isNotUnderstood(error)
-                && FreshetException.unwrap(error) instanceof SdkServiceException answer
-                && (answer.statusCode() == 501
-                        || String.valueOf(answer.getMessage()).contains("checksum"));
+                && FreshetException.unwrap(error) instanceof SdkServiceException response
+                && (response.statusCode() == 501
+                        || String.valueOf(response.getMessage()).contains("checksum"));
     }
 
     private static boolean isClockWrong(Throwable error) {
-        return error instanceof SdkServiceException answer && "RequestTimeTooSkewed".equals(code(answer));
+        return error instanceof SdkServiceException response && "RequestTimeTooSkewed".equals(code(response));
     }
 
-    /** Whether the server said 404. */
+    /** Whether the response status is 404. */
     static boolean isNotFound(Throwable error) {
-        return FreshetException.unwrap(error) instanceof SdkServiceException answer
-                && answer.statusCode() == 404
-                && !"NoSuchBucket".equals(code(answer));
+        return FreshetException.unwrap(error) instanceof SdkServiceException response
+                && response.statusCode() == 404
+                && !"NoSuchBucket".equals(code(response));
     }
 
-    private static @Nullable String code(SdkServiceException answer) {
-        return answer instanceof AwsServiceException aws && aws.awsErrorDetails() != null
+    private static @Nullable String code(SdkServiceException response) {
+        return response instanceof AwsServiceException aws && aws.awsErrorDetails() != null
                 ? aws.awsErrorDetails().errorCode()
                 : null;
     }
 
     private static String describe(Throwable error) {
-        if (error instanceof SdkServiceException answer) {
-            String code = code(answer);
-            return "status " + answer.statusCode() + ", " + (code == null ? "" : code + ": ") + answer.getMessage();
+        if (error instanceof SdkServiceException response) {
+            String code = code(response);
+            return "status " + response.statusCode() + ", " + (code == null ? "" : code + ": ") + response.getMessage();
         }
         if (isWithoutCredentials(error)) {
             return "no credentials were found (environment, system properties, web identity, profile, container, instance): "
@@ -172,7 +171,7 @@ public final class S3Errors {
                     + "): check the endpoint in the object store URI, and add pathStyle=true if the server"
                     + " does not accept the bucket as part of the host name";
         }
-        if (cause instanceof SdkServiceException answer && answer.statusCode() == 501) {
+        if (cause instanceof SdkServiceException response && response.statusCode() == 501) {
             return "the store does not support this request: upgrade it or use another store";
         }
         return switch (kind) {

@@ -29,7 +29,7 @@ class DeletedFilesTest {
     }
 
     private DeletedFiles on(Executor executor) {
-        DiskPace.Steps steps = step -> {
+        DiskThrottle.Steps steps = step -> {
             step.run();
             time.pass(stepNanos);
             sizes.add(Files.size(file));

@@ -43,9 +43,9 @@ class FileDriverTest {
     void aSlotDoesNotWaitForPacedWrites(@TempDir Path root) {
         try (FileDriver driver = FileDriver.open(new FileSettings(root, 1, 1, 4, true, true), clock)) {
             pause = new CompletableFuture<>();
-            Queue<List<ByteBuffer>> pieces = new ArrayDeque<>(List.of(large(), List.of()));
+            Queue<List<ByteBuffer>> chunks = new ArrayDeque<>(List.of(large(), List.of()));
             CompletableFuture<Void> paced = CompletableFuture.allOf(
-                    driver.putPieces("compacted", () -> CompletableFuture.completedFuture(pieces.remove()), "a"),
+                    driver.putChunks("compacted", () -> CompletableFuture.completedFuture(chunks.remove()), "a"),
                     driver.put("uploaded", Body.of(large()), "b"));
             try {
                 assertThat(driver.create("slot", Body.of(large()), "c"))

@@ -16,7 +16,7 @@ import org.reactivestreams.Subscription;
 
 class BodyPublisherTest {
     /** Asks for everything; remembers its subscription, as the HTTP client's idle connections do. */
-    private static final class Asking implements Subscriber<ByteBuffer> {
+    private static final class Requesting implements Subscriber<ByteBuffer> {
         private final List<String> events = new ArrayList<>();
         private @Nullable Subscription subscription;
         private long receivedBytes;
@@ -43,25 +43,25 @@ class BodyPublisherTest {
         }
     }
 
-    private record Made(BodyPublisher publisher, WeakReference<byte[]> bytes) {}
+    private record Created(BodyPublisher publisher, WeakReference<byte[]> bytes) {}
 
-    private static Made make() {
+    private static Created create() {
         byte[] bytes = new byte[1_000_000];
-        return new Made(new BodyPublisher(Body.of(List.of(ByteBuffer.wrap(bytes)))), new WeakReference<>(bytes));
+        return new Created(new BodyPublisher(Body.of(List.of(ByteBuffer.wrap(bytes)))), new WeakReference<>(bytes));
     }
 
     @Test
     void whatWasSentIsLetGo() {
-        Made made = make();
-        BodyPublisher publisher = made.publisher;
-        Asking first = new Asking();
+        Created created = create();
+        BodyPublisher publisher = created.publisher;
+        Requesting first = new Requesting();
         publisher.subscribe(first);
         assertThat(first.receivedBytes).isEqualTo(1_000_000);
         assertThat(first.events).containsExactly("complete");
         System.gc();
-        assertThat(made.bytes.get()).isNull();
+        assertThat(created.bytes.get()).isNull();
         Reference.reachabilityFence(first.subscription);
-        Asking second = new Asking();
+        Requesting second = new Requesting();
         publisher.subscribe(second);
         assertThat(second.receivedBytes).isZero();
         assertThat(second.events).containsExactly("This body of 1000000 bytes was already sent");

@@ -20,7 +20,7 @@ class S3ErrorsTest {
     }
 
     @Test
-    void refusedCredentialsAreFinal() {
+    void rejectedCredentialsAreFinal() {
         FreshetException error = of(403, "SignatureDoesNotMatch");
         assertThat(error.kind()).isEqualTo(ErrorKind.DENIED);
         assertThat(error).hasMessageContaining("check the credentials");
@@ -29,9 +29,9 @@ class S3ErrorsTest {
     @Test
     void anUnknownHostMayBeABucketThatBelongsInThePath() {
         SdkClientException error = SdkClientException.create("unreachable", new UnknownHostException("b.minio"));
-        FreshetException told = S3Errors.of("list", "a/", "s3://b", error);
-        assertThat(told.kind()).isEqualTo(ErrorKind.UNAVAILABLE);
-        assertThat(told).hasMessageContaining("b.minio").hasMessageContaining("pathStyle=true");
+        FreshetException reported = S3Errors.of("list", "a/", "s3://b", error);
+        assertThat(reported.kind()).isEqualTo(ErrorKind.UNAVAILABLE);
+        assertThat(reported).hasMessageContaining("b.minio").hasMessageContaining("pathStyle=true");
     }
 
     private static FreshetException of(int status, String code) {

@@ -26,21 +26,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * A small S3 server on a free port of the loopback interface, which can be as particular as some stores are. Keeps objects in memory,
- * answers one request at a time and verifies no signatures.
+ * A minimal S3 server on a free loopback port that emulates the quirks of some stores. It keeps objects in memory, handles one request at a
+ * time and does not verify signatures.
  */
 public final class PeculiarS3 implements AutoCloseable {
     /** What a store may do otherwise than AWS. */
     public enum Quirk {
-        /** Refuses all of {@code x-amz-checksum-*}, as Backblaze B2 does. */
+        /** Rejects all {@code x-amz-checksum-*} headers, as Backblaze B2 does. */
         NO_CHECKSUMS,
         /** Deletes several objects only with a Content-MD5, as MinIO did until 2025. */
         MD5_FOR_DELETES,
-        /** Lets nobody delete several objects whose rights are for a part of the bucket, as Ceph 16 does. */
+        /** Denies batch deletes, as Ceph 16 does for users with permissions on only part of the bucket. */
         NO_RIGHT_TO_DELETES,
         /** Does not know {@code If-None-Match} in a put. */
         NO_CONDITIONAL_PUTS,
-        /** Takes nothing that is not to be encrypted with the KMS key {@code kafka}, as a bucket's policy may say. */
+        /** Rejects writes that do not request encryption with the KMS key {@code kafka}, as a bucket policy can. */
         ENCRYPTED_ONLY,
         /** Lists keys in an order of its own. */
         OWN_ORDER
@@ -48,7 +48,7 @@ public final class PeculiarS3 implements AutoCloseable {
 
     private record Stored(byte[] bytes, String nonce) {}
 
-    private record Refusal(int status, String code, String message) {}
+    private record Rejection(int status, String code, String message) {}
 
     private final Set<Quirk> quirks = ConcurrentHashMap.newKeySet();
     private final Map<String, Stored> objects = new TreeMap<>();
@@ -61,7 +61,7 @@ public final class PeculiarS3 implements AutoCloseable {
 
     public PeculiarS3() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
@@ -81,7 +81,7 @@ public final class PeculiarS3 implements AutoCloseable {
         return requests;
     }
 
-    /** How many requests came of each kind that a bill knows, refused ones included. */
+    /** Request counts by billing category, including rejected requests. */
     public Map<String, Integer> counts() {
         return new TreeMap<>(counts);
     }
@@ -91,7 +91,7 @@ public final class PeculiarS3 implements AutoCloseable {
         objects.put(key, new Stored(new byte[1], ""));
     }
 
-    /** Answers the next requests with 503. */
+    /** Responds to the next requests with status 503. */
     public void beBusy(int requests) {
         busy.set(requests);
     }
@@ -106,7 +106,7 @@ public final class PeculiarS3 implements AutoCloseable {
         };
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         Headers headers = exchange.getRequestHeaders();
         boolean hasChecksum = headers.keySet().stream().anyMatch(PeculiarS3::isChecksum);
@@ -115,13 +115,13 @@ public final class PeculiarS3 implements AutoCloseable {
         Map<String, String> query = query(exchange);
         boolean isOfBucket = exchange.getRequestURI().getPath().indexOf('/', 1) < 0;
         counts.merge(kind(exchange.getRequestMethod(), isOfBucket, query), 1, Integer::sum);
-        Refusal refusal = busy.getAndUpdate(left -> Math.max(0, left - 1)) > 0
-                ? new Refusal(503, "SlowDown", "Please reduce your request rate")
-                : refusal(exchange, hasChecksum, query);
-        if (refusal != null) {
-            refuse(exchange, refusal);
+        Rejection rejection = busy.getAndUpdate(left -> Math.max(0, left - 1)) > 0
+                ? new Rejection(503, "SlowDown", "Please reduce your request rate")
+                : rejection(exchange, hasChecksum, query);
+        if (rejection != null) {
+            reject(exchange, rejection);
         } else if (md5 != null && !md5.equals(md5(body))) {
-            refuse(exchange, new Refusal(400, "BadDigest", "The Content-MD5 you specified did not match"));
+            reject(exchange, new Rejection(400, "BadDigest", "The Content-MD5 you specified did not match"));
         } else {
             serve(exchange, query, body);
         }
@@ -153,14 +153,14 @@ public final class PeculiarS3 implements AutoCloseable {
                                 pair -> pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8)));
     }
 
-    private Refusal refusal(HttpExchange exchange, boolean hasChecksum, Map<String, String> query) {
+    private Rejection rejection(HttpExchange exchange, boolean hasChecksum, Map<String, String> query) {
         Headers headers = exchange.getRequestHeaders();
         if (hasChecksum && quirks.contains(Quirk.NO_CHECKSUMS)) {
             String header = headers.keySet().stream()
                     .filter(PeculiarS3::isChecksum)
                     .findFirst()
                     .orElse("");
-            return new Refusal(
+            return new Rejection(
                     400,
                     "InvalidArgument",
                     "Unsupported header '" + header.toLowerCase(java.util.Locale.ROOT)
@@ -169,30 +169,30 @@ public final class PeculiarS3 implements AutoCloseable {
         if (query.containsKey("delete")
                 && !headers.containsKey("Content-MD5")
                 && quirks.contains(Quirk.MD5_FOR_DELETES)) {
-            return new Refusal(400, "MissingContentMD5", "Missing required header for this request: Content-Md5.");
+            return new Rejection(400, "MissingContentMD5", "Missing required header for this request: Content-Md5.");
         }
         if (query.containsKey("delete") && quirks.contains(Quirk.NO_RIGHT_TO_DELETES)) {
-            return new Refusal(403, "AccessDenied", "");
+            return new Rejection(403, "AccessDenied", "");
         }
         boolean isWhole = exchange.getRequestMethod().equals("PUT") && !query.containsKey("partNumber");
         if ((isWhole || query.containsKey("uploads"))
                 && quirks.contains(Quirk.ENCRYPTED_ONLY)
                 && !("aws:kms".equals(headers.getFirst("x-amz-server-side-encryption"))
                         && "kafka".equals(headers.getFirst("x-amz-server-side-encryption-aws-kms-key-id")))) {
-            return new Refusal(403, "AccessDenied", "An explicit deny in a resource-based policy");
+            return new Rejection(403, "AccessDenied", "An explicit deny in a resource-based policy");
         }
         if (headers.containsKey("If-None-Match") && quirks.contains(Quirk.NO_CONDITIONAL_PUTS)) {
-            return new Refusal(
+            return new Rejection(
                     501, "NotImplemented", "A header you provided implies functionality that is not implemented");
         }
         return null;
     }
 
-    private static void refuse(HttpExchange exchange, Refusal refusal) throws IOException {
+    private static void reject(HttpExchange exchange, Rejection rejection) throws IOException {
         send(
                 exchange,
-                refusal.status,
-                "<Error><Code>" + refusal.code + "</Code><Message>" + refusal.message + "</Message></Error>");
+                rejection.status,
+                "<Error><Code>" + rejection.code + "</Code><Message>" + rejection.message + "</Message></Error>");
     }
 
     private static void send(HttpExchange exchange, int status, String body) throws IOException {
@@ -239,7 +239,7 @@ public final class PeculiarS3 implements AutoCloseable {
         if (query.containsKey("partNumber")) {
             parts.put(Integer.valueOf(query.get("partNumber")), body);
         } else if (exchange.getRequestHeaders().containsKey("If-None-Match") && objects.containsKey(key)) {
-            refuse(exchange, new Refusal(412, "PreconditionFailed", "It exists"));
+            reject(exchange, new Rejection(412, "PreconditionFailed", "It exists"));
             return;
         } else {
             objects.put(key, new Stored(body, nonce(exchange)));
@@ -275,7 +275,7 @@ public final class PeculiarS3 implements AutoCloseable {
     private void get(HttpExchange exchange, String key) throws IOException {
         Stored object = objects.get(key);
         if (object == null) {
-            refuse(exchange, new Refusal(404, "NoSuchKey", "There is none"));
+            reject(exchange, new Rejection(404, "NoSuchKey", "There is none"));
             return;
         }
         exchange.getResponseHeaders().add("x-amz-meta-freshet-nonce", object.nonce);
@@ -291,7 +291,7 @@ public final class PeculiarS3 implements AutoCloseable {
         int from = isSuffix ? Math.max(0, object.bytes.length - last) : Integer.parseInt(range[1]);
         int to = isSuffix ? object.bytes.length : Math.min(last + 1, object.bytes.length);
         if (from >= to) {
-            refuse(exchange, new Refusal(416, "InvalidRange", "The object ends before"));
+            reject(exchange, new Rejection(416, "InvalidRange", "The object ends before"));
             return;
         }
         exchange.getResponseHeaders()
@@ -303,7 +303,7 @@ public final class PeculiarS3 implements AutoCloseable {
     private void list(HttpExchange exchange, boolean isExpress, Map<String, String> query) throws IOException {
         String prefix = query.getOrDefault("prefix", "");
         if (isExpress && (query.containsKey("start-after") || !(prefix.isEmpty() || prefix.endsWith("/")))) {
-            refuse(exchange, new Refusal(400, "NotSupported", "This bucket does not support such a listing"));
+            reject(exchange, new Rejection(400, "NotSupported", "This bucket does not support such a listing"));
             return;
         }
         List<String> keys = new ArrayList<>(objects.keySet());
@@ -317,15 +317,17 @@ public final class PeculiarS3 implements AutoCloseable {
                 .toList();
         int count = Math.min(rest.size(), Integer.parseInt(query.getOrDefault("max-keys", "1000")));
         boolean isTruncated = count < rest.size();
-        StringBuilder answer = new StringBuilder("<ListBucketResult><IsTruncated>" + isTruncated + "</IsTruncated>");
+        StringBuilder response = new StringBuilder("<ListBucketResult><IsTruncated>" + isTruncated + "</IsTruncated>");
         for (String key : rest.subList(0, count)) {
-            answer.append("<Contents><Key>").append(key).append("</Key><Size>");
-            answer.append(objects.get(key).bytes.length).append("</Size></Contents>");
+            response.append("<Contents><Key>").append(key).append("</Key><Size>");
+            response.append(objects.get(key).bytes.length).append("</Size></Contents>");
         }
         if (isTruncated) {
-            answer.append("<NextContinuationToken>").append(rest.get(count - 1)).append("</NextContinuationToken>");
+            response.append("<NextContinuationToken>")
+                    .append(rest.get(count - 1))
+                    .append("</NextContinuationToken>");
         }
-        send(exchange, 200, answer.append("</ListBucketResult>").toString());
+        send(exchange, 200, response.append("</ListBucketResult>").toString());
     }
 
     @Override

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Spreads new connections over time. What comes too early waits for its turn, and what would have to wait for long is refused. A second's
- * worth may come at once. Safe for use by many threads.
+ * Rate-limits new connections. A connection that exceeds the rate is delayed, or rejected if the delay would be long. Bursts of one
+ * second's quota are allowed. Thread-safe.
  */
 final class ConnectionRates {
     private static final long SECOND_NS = 1_000_000_000L;
@@ -20,13 +20,13 @@ final class ConnectionRates {
     private final Map<Object, Long> nextNs = new HashMap<>();
 
     private Rates rates = Rates.NONE;
-    private int lookAtSize = KEPT_AT_LEAST;
+    private int checkSize = KEPT_AT_LEAST;
 
     synchronized void limit(Rates newRates) {
         rates = newRates;
     }
 
-    /** How long a connection has to wait, in ns; empty if it is refused. */
+    /** The delay for a connection in ns; empty if it is rejected. */
     synchronized OptionalLong admit(String listener, InetAddress client, long nowNs) {
         if (rates.equals(Rates.NONE)) {
             return OptionalLong.of(0);
@@ -65,9 +65,9 @@ final class ConnectionRates {
             return;
         }
         nextNs.put(key, turn(key, nowNs) + (long) (SECOND_NS / perSecond));
-        if (nextNs.size() > lookAtSize) {
+        if (nextNs.size() > checkSize) {
             nextNs.values().removeIf(next -> next - (nowNs - SECOND_NS) < 0);
-            lookAtSize = Math.max(KEPT_AT_LEAST, 2 * nextNs.size());
+            checkSize = Math.max(KEPT_AT_LEAST, 2 * nextNs.size());
         }
     }
 }

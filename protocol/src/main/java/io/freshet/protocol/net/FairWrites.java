@@ -10,10 +10,9 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 
 /**
- * Lets connections take turns at their event loop: a large answer leaves in pieces, and between two pieces the loop serves
- * everybody else. Without it a reader that catches up occupies the loop for as long as its socket takes megabytes, and
- * everybody's small answers wait behind them. What waits here counts as unsent: above a limit the channel is not writable.
- * Messages are byte buffers. Confined to one event loop.
+ * Shares an event loop fairly among connections: a large response is written in chunks, and the loop serves other connections between them.
+ * Otherwise a consumer that is catching up would occupy the loop while its socket accepts megabytes, and delay all small responses. Queued
+ * data counts as unsent; above a limit the channel is not writable. Messages are byte buffers. Confined to one event loop.
  */
 final class FairWrites extends ChannelDuplexHandler {
     /** What the JDK puts into one record of TLS 1.3: 16 KiB less its padding and the type of the content. */

@@ -95,9 +95,9 @@ final class FrameReader {
         return grant != null && !grant.isGiven();
     }
 
-    /** The bytes that {@code asked} has received, or −1 if it is not the frame in progress. */
-    int receivedBytes(RequestMemory.Grant asked) {
-        return asked.equals(grant) ? asked.receivedBytes() : -1;
+    /** The bytes that {@code requested} has received, or −1 if it is not the frame in progress. */
+    int receivedBytes(RequestMemory.Grant requested) {
+        return requested.equals(grant) ? requested.receivedBytes() : -1;
     }
 
     /** Frees everything that is incomplete. */

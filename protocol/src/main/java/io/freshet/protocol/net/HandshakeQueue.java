@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Begins the TLS handshakes of one event loop one after the other, and lets it serve its other connections in between. Else they would
- * wait for hundreds of handshakes when a fleet connects at once. Holds at most one entry for each open connection. Confined to that loop.
+ * Starts an event loop's TLS handshakes one at a time and lets it serve other connections in between. Otherwise they would wait for
+ * hundreds of handshakes when many clients connect at once. Holds at most one entry per open connection. Confined to that loop.
  */
 final class HandshakeQueue {
     private static final long GAP_MS = 2;
@@ -28,7 +28,7 @@ final class HandshakeQueue {
         }
     }
 
-    /** Its client has left, and is to take nobody's turn. */
+    /** Removes the handshake of a disconnected client so that it does not delay others. */
     void remove(Runnable begin) {
         waiting.remove(begin);
     }

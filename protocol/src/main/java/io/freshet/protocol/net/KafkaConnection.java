@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection: reads frames, hands out requests, writes answers in request order. All state belongs to the
- * channel's event loop; {@link #answer} and {@link #end} may be called from any thread. Reading pauses while too many
- * requests are unanswered, too many bytes unsent, a fetch is not answered and sent (what a client may keep in memory by
- * not reading is one fetch's records), or the request memory is used up.
+ * A client connection. It reads frames, dispatches requests and writes responses in request order. All state is confined to the channel's
+ * event loop; {@link #respond} and {@link #end} may be called from any thread. Reading pauses while too many requests are in flight, too
+ * many bytes are unsent, a fetch response has not been sent (so a client that stops reading retains at most one fetch's records), or the
+ * request memory is exhausted.
  */
 final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
@@ -41,7 +41,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final RequestParser parser;
     private final RequestAdmission admission;
     private final String id;
-    private final @Nullable SaslLogin login;
+    private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order = new RequestOrder();
     private int unsentResponses;
     private int unsentFetches;
@@ -52,24 +52,24 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean closed;
     private long lastActivityNanos;
     private @Nullable Future<?> idleCheck;
-    private @Nullable Future<?> loginCheck;
+    private @Nullable Future<?> authenticationCheck;
     private @Nullable Future<?> blockedCheck;
 
-    /** @param login how the client logs in; null if it need not */
+    /** @param authenticator how the client logs in; null if it need not */
     KafkaConnection(
             ServerParts parts,
             Channel channel,
             FrameReader reader,
             RequestParser parser,
             String id,
-            @Nullable SaslLogin login) {
+            @Nullable SaslAuthenticator authenticator) {
         this.parts = parts;
         this.channel = channel;
         this.reader = reader;
         this.parser = parser;
         this.admission = new RequestAdmission(parts, parser, this);
         this.id = id;
-        this.login = login;
+        this.authenticator = authenticator;
         this.lastActivityNanos = parts.clock().nanoTime();
     }
 
@@ -81,10 +81,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         scheduleIdleCheck(parts.config().limits().idleMs());
-        if (login != null) {
-            loginCheck = executeLater(parts.config().limits().handshakeTimeoutMs(), () -> {
-                if (!closed && !login.isDone()) {
-                    refuse("login", "the client did not authenticate in time");
+        if (authenticator != null) {
+            authenticationCheck = executeLater(parts.config().limits().handshakeTimeoutMs(), () -> {
+                if (!closed && !authenticator.isDone()) {
+                    reject("login", "the client did not authenticate in time");
                 }
             });
         }
@@ -121,11 +121,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         admission.close();
         order.close();
         watchBlockedRequest();
-        if (loginCheck != null) {
-            loginCheck.cancel(false);
+        if (authenticationCheck != null) {
+            authenticationCheck.cancel(false);
         }
-        if (login != null) {
-            login.close();
+        if (authenticator != null) {
+            authenticator.close();
         }
     }
 
@@ -136,7 +136,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             parts.metrics().error("broken");
             close();
         } else {
-            refuse("internal", cause.toString());
+            reject("internal", cause.toString());
         }
     }
 
@@ -155,7 +155,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         execute(() -> {
             int received = reader.receivedBytes(grant);
             if (!closed && received >= 0 && received < enoughBytes) {
-                refuse(
+                reject(
                         "stalled",
                         "the client sent " + received + " of " + grant.bytes()
                                 + " bytes of a request and is sending too slowly while other requests are waiting for memory");
@@ -163,7 +163,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Stops reading and closes once everything in flight is answered and sent. Any thread. */
+    /** Stops reading, and closes after responding to all in-flight requests. May be called from any thread. */
     void drain() {
         execute(() -> {
             draining = true;
@@ -188,15 +188,15 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends {@code response}, or nothing if it is null, when its turn has come. Any thread. */
-    void answer(PendingRequest request, @Nullable AbstractResponse response) {
-        if (!execute(() -> answered(request, response))) {
+    void respond(PendingRequest request, @Nullable AbstractResponse response) {
+        if (!execute(() -> responded(request, response))) {
             drop(request, response);
         }
     }
 
     /**
-     * Lets requests that look at records wait until what {@code request} appends can be read; if that fails, closes the
-     * connection, which is all that a client without an answer can be told. Any thread.
+     * Delays requests that read records until those appended by {@code request} are readable. On failure it closes the connection, the only
+     * way to notify a client that expects no response. May be called from any thread.
      */
     void settle(PendingRequest request, CompletableFuture<?> effect) {
         execute(() -> order.unsettled());
@@ -220,7 +220,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private void disconnect(String reason) {
         execute(() -> {
             if (!closed) {
-                refuse("disconnected", reason);
+                reject("disconnected", reason);
             }
         });
     }
@@ -261,11 +261,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 admitNext();
             }
         } catch (RuntimeException e) {
-            refuse("malformed", reasonOf(e));
+            reject("malformed", reasonOf(e));
         } catch (Error e) {
             // Such as no memory left: a connection that stayed would keep its part of the request memory and not read
             // on.
-            refuse("internal", e.toString());
+            reject("internal", e.toString());
         } finally {
             reading = false;
         }
@@ -283,10 +283,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private boolean mayRead() {
         return mayBegin()
-                && (login == null || !login.isBusy())
+                && (authenticator == null || !authenticator.isBusy())
                 && !admission.isBusy()
                 && !order.hasNext()
-                && order.unansweredCount() < parts.config().limits().maxRequestsInFlight();
+                && order.pendingCount() < parts.config().limits().maxRequestsInFlight();
     }
 
     private void admitNext() {
@@ -307,7 +307,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         try {
             if (request.body() instanceof ApiVersionsRequest versions && versions.hasUnsupportedRequestVersion()) {
                 request.respond(versions.getErrorResponse(0, Errors.UNSUPPORTED_VERSION.exception()));
-            } else if (login == null || !login.takes(request, this)) {
+            } else if (authenticator == null || !authenticator.takes(request, this)) {
                 dispatch(request);
             }
             request.handledNanos = parts.clock().nanoTime();
@@ -352,13 +352,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void answered(PendingRequest request, @Nullable AbstractResponse response) {
+    private void responded(PendingRequest request, @Nullable AbstractResponse response) {
         if (closed) {
             drop(request, response);
             return;
         }
         request.response = response;
-        request.answeredNanos = parts.clock().nanoTime();
+        request.respondedNanos = parts.clock().nanoTime();
         try {
             request.outgoing = response == null
                     ? List.of()
@@ -366,7 +366,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("Failed to write the response to {} from {}", request.header(), id, e);
             request.releaseRecords();
-            refuse("internal", "a response could not be written: " + e);
+            reject("internal", "a response could not be written: " + e);
             return;
         } finally {
             request.releaseFrame();
@@ -377,7 +377,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void writeInOrder() {
         boolean wrote = false;
-        for (PendingRequest head = order.pollAnswered(); head != null; head = order.pollAnswered()) {
+        for (PendingRequest head = order.pollCompleted(); head != null; head = order.pollCompleted()) {
             write(head);
             wrote = true;
         }
@@ -439,7 +439,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                             if (!closed
                                     && unreadMs >= UNREAD_RESPONSE_MS
                                     && parts.heap().budget().waitingCount() > 0) {
-                                refuse(
+                                reject(
                                         "stalled",
                                         "the client is not reading its responses while other requests are waiting for memory");
                             }
@@ -462,18 +462,18 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void recordDone(PendingRequest request, long writtenNanos) {
         long doneNanos = parts.clock().nanoTime();
-        // An answer may come before its handler has returned.
+        // A response may be ready before its handler has returned.
         long handledNanos = request.handledNanos == 0
-                ? request.answeredNanos
-                : Math.min(request.handledNanos, request.answeredNanos);
+                ? request.respondedNanos
+                : Math.min(request.handledNanos, request.respondedNanos);
         parts.metrics()
-                .answered(
+                .responded(
                         request.header().apiKey(),
                         doneNanos - request.receivedNanos(),
                         request.beganNanos - request.receivedNanos(),
                         handledNanos - request.beganNanos,
-                        request.answeredNanos - handledNanos,
-                        writtenNanos - request.answeredNanos,
+                        request.respondedNanos - handledNanos,
+                        writtenNanos - request.respondedNanos,
                         doneNanos - writtenNanos);
     }
 
@@ -485,12 +485,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void closeIfDrained() {
-        if (draining && !closed && order.unansweredCount() == 0 && unsentResponses == 0) {
+        if (draining && !closed && order.pendingCount() == 0 && unsentResponses == 0) {
             close();
         }
     }
 
-    private void refuse(String reason, String detail) {
+    private void reject(String reason, String detail) {
         parts.metrics().error(reason);
         parts.warn("Closing connection " + id + " (" + reason + "): " + detail);
         close();

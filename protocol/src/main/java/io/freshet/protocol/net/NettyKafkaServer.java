@@ -142,7 +142,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         RequestHeap.of(Runtime.getRuntime().maxMemory(), clock),
                         counts,
                         new ConnectionRates(),
-                        new FailedLogins(),
+                        new FailedAuthentications(),
                         metrics,
                         clock,
                         warnings,
@@ -285,14 +285,14 @@ public final class NettyKafkaServer implements KafkaServer {
             OptionalLong waitNs = parts.rates()
                     .admit(listener.name(), client.getAddress(), parts.clock().nanoTime());
             if (waitNs.isEmpty()) {
-                refuse(
+                reject(
                         channel,
                         "connection_rate",
                         "max.connection.creation.rate or the connection_creation_rate quota");
                 return;
             }
             if (!parts.counts().tryOpen(listener.name(), client.getAddress())) {
-                refuse(channel, "connection_limit", "max.connections or max.connections.per.ip");
+                reject(channel, "connection_limit", "max.connections or max.connections.per.ip");
                 return;
             }
             channel.closeFuture().addListener(f -> parts.counts().close(listener.name(), client.getAddress()));
@@ -314,7 +314,7 @@ public final class NettyKafkaServer implements KafkaServer {
                             TimeUnit.NANOSECONDS);
         }
 
-        private void refuse(Channel channel, String error, String limit) {
+        private void reject(Channel channel, String error, String limit) {
             parts.metrics().error(error);
             parts.warn("Rejected connection from " + channel.remoteAddress() + ": reached the limit set by " + limit);
             channel.close();
@@ -328,10 +328,11 @@ public final class NettyKafkaServer implements KafkaServer {
             MemoryHook hook = new MemoryHook();
             FrameReader reader = new FrameReader(
                     channel.alloc(), parts.memory(), parts.config().limits().maxFrameBytes(), hook);
-            SaslMechanisms mechanisms = security.logins();
+            SaslMechanisms mechanisms = security.saslMechanisms();
             Supplier<Peer> peer = () -> peerOf(channel, client);
-            SaslLogin login = mechanisms == null ? null : new SaslLogin(parts, mechanisms, peer, parser, reader);
-            KafkaConnection connection = new KafkaConnection(parts, channel, reader, parser, id, login);
+            SaslAuthenticator authentication =
+                    mechanisms == null ? null : new SaslAuthenticator(parts, mechanisms, peer, parser, reader);
+            KafkaConnection connection = new KafkaConnection(parts, channel, reader, parser, id, authentication);
             hook.connection = connection;
             if (!security.hasTls()) {
                 channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(reader));

@@ -24,19 +24,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The {@code freshet.network.*} metrics. Safe for use by many threads. */
 final class NetworkMetrics {
-    /** Bounds of histograms: {@code LEAST_BOUND_MS} times powers of the root of two, up to 16 s. */
+    /** Bounds of histograms: {@code MIN_BOUND_MS} times powers of the root of two, up to 16 s. */
     private static final int BOUNDS = 32;
 
-    private static final double LEAST_BOUND_MS = 0.35;
+    private static final double MIN_BOUND_MS = 0.35;
 
     private static final Phase[] PHASES = Phase.values();
 
     private final MeterRegistry meters;
     private final Clock clock;
     private final Map<ApiKeys, Timer> requests = new ConcurrentHashMap<>();
-    private final Map<ApiKeys, TimeCounts[]> times = new ConcurrentHashMap<>();
+    private final Map<ApiKeys, DurationHistogram[]> times = new ConcurrentHashMap<>();
     private final Map<String, Counter> errors = new ConcurrentHashMap<>();
-    private final Map<LoginOutcome, Counter> logins = new EnumMap<>(LoginOutcome.class);
+    private final Map<AuthenticationOutcome, Counter> authentications = new EnumMap<>(AuthenticationOutcome.class);
     private final Counter bytesIn;
     private final Counter bytesOut;
     private final Timer produces;
@@ -45,8 +45,8 @@ final class NetworkMetrics {
     NetworkMetrics(MeterRegistry meters, ConnectionCounts connections, RequestMemory memory, Clock clock) {
         this.meters = meters;
         this.clock = clock;
-        for (LoginOutcome outcome : LoginOutcome.values()) {
-            logins.put(
+        for (AuthenticationOutcome outcome : AuthenticationOutcome.values()) {
+            authentications.put(
                     outcome,
                     Counter.builder("freshet.network.logins")
                             .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
@@ -102,24 +102,24 @@ final class NetworkMetrics {
 
     private static Duration[] bounds() {
         return IntStream.range(0, BOUNDS)
-                .mapToObj(i -> Duration.ofNanos((long) (LEAST_BOUND_MS * 1e6 * Math.pow(2, i / 2.0))))
+                .mapToObj(i -> Duration.ofNanos((long) (MIN_BOUND_MS * 1e6 * Math.pow(2, i / 2.0))))
                 .toArray(Duration[]::new);
     }
 
-    /** A request was answered: {@code nanos} are the times that it spent in each {@link Phase}. */
-    void answered(ApiKeys api, long... nanos) {
+    /** Records a completed request; {@code nanos} holds the time that it spent in each {@link Phase}. */
+    void responded(ApiKeys api, long... nanos) {
         long total = nanos[Phase.TOTAL.ordinal()];
         requests(api).record(total, TimeUnit.NANOSECONDS);
         if (api == ApiKeys.PRODUCE) {
             produces.record(total, TimeUnit.NANOSECONDS);
         }
-        TimeCounts[] counts = times.get(api);
+        DurationHistogram[] counts = times.get(api);
         if (counts == null) {
             counts = times.computeIfAbsent(
                     api,
-                    key -> Stream.generate(() -> new TimeCounts(clock.nanoTime()))
+                    key -> Stream.generate(() -> new DurationHistogram(clock.nanoTime()))
                             .limit(PHASES.length)
-                            .toArray(TimeCounts[]::new));
+                            .toArray(DurationHistogram[]::new));
         }
         for (int i = 0; i < PHASES.length; i++) {
             counts[i].add(nanos[i]);
@@ -174,7 +174,7 @@ final class NetworkMetrics {
                 .increment();
     }
 
-    void login(LoginOutcome outcome) {
-        requireNonNull(logins.get(outcome)).increment();
+    void recordAuthentication(AuthenticationOutcome outcome) {
+        requireNonNull(authentications.get(outcome)).increment();
     }
 }

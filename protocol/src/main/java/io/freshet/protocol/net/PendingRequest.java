@@ -18,8 +18,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request and its place in the order of its connection. It may be answered from any thread, once; the outgoing bytes
- * belong to the connection's event loop.
+ * A request and its position in its connection's order. It may be completed once, from any thread; the outgoing bytes are confined to the
+ * connection's event loop.
  */
 final class PendingRequest implements KafkaRequest {
     private final KafkaConnection connection;
@@ -28,15 +28,18 @@ final class PendingRequest implements KafkaRequest {
     private final Frame frame;
     private final RequestMemory.@Nullable Grant heap;
     private final long receivedNanos;
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean responded = new AtomicBoolean();
 
-    /** When its handler was called and had returned, and when the answer was known, on the monotonic clock. Event loop only, as is all below. */
+    /**
+     * The monotonic times at which the handler was called, the handler returned, and the response was ready. These and all following fields
+     * are confined to the event loop.
+     */
     long beganNanos;
 
     long handledNanos;
-    long answeredNanos;
+    long respondedNanos;
 
-    /** Set in the event loop once the answer is known; empty for a request without an answer. */
+    /** Set on the event loop when the response is ready; empty for a request without a response. */
     @Nullable
     List<ByteBuf> outgoing;
 
@@ -116,14 +119,14 @@ final class PendingRequest implements KafkaRequest {
         }
     }
 
-    /** Answers a request whose handler threw; false if it had been answered already. */
+    /** Responds to a request whose handler threw. Returns false if the request was already completed. */
     boolean fail(Throwable error) {
-        if (!answered.compareAndSet(false, true)) {
+        if (!responded.compareAndSet(false, true)) {
             return false;
         }
         AbstractResponse errorResponse = errorResponse(error);
         if (errorResponse != null) {
-            connection.answer(this, errorResponse);
+            connection.respond(this, errorResponse);
         } else {
             connection.end(this, "a handler failed and the request has no error response");
         }
@@ -179,23 +182,23 @@ final class PendingRequest implements KafkaRequest {
     }
 
     @Override
-    public void respond(AbstractResponse answer) {
-        if (!answered.compareAndSet(false, true)) {
-            ResponseRecords.release(answer);
-            throw answeredTwice();
+    public void respond(AbstractResponse response) {
+        if (!responded.compareAndSet(false, true)) {
+            ResponseRecords.release(response);
+            throw respondedTwice();
         }
-        connection.answer(this, answer);
+        connection.respond(this, response);
     }
 
     @Override
     public void respondNothing(CompletableFuture<?> effect) {
-        if (!answered.compareAndSet(false, true)) {
-            throw answeredTwice();
+        if (!responded.compareAndSet(false, true)) {
+            throw respondedTwice();
         }
         if (!effect.isDone() || effect.isCompletedExceptionally()) {
             connection.settle(this, effect);
         }
-        connection.answer(this, null);
+        connection.respond(this, null);
     }
 
     @Override
@@ -205,13 +208,13 @@ final class PendingRequest implements KafkaRequest {
 
     @Override
     public void disconnect(String reason) {
-        if (!answered.compareAndSet(false, true)) {
-            throw answeredTwice();
+        if (!responded.compareAndSet(false, true)) {
+            throw respondedTwice();
         }
         connection.end(this, reason);
     }
 
-    private IllegalStateException answeredTwice() {
+    private IllegalStateException respondedTwice() {
         return new IllegalStateException("Request " + context.header + " from " + context.connectionId
                 + " was completed twice; a handler must respond to each request exactly once");
     }

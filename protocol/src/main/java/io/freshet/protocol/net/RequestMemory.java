@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The byte budget of requests that are being read or wait for their answer. Bytes that a handler keeps beyond the answer
- * are the handler's to bound. Large requests together get half of it and whole ones an eighth that nobody else gets, so
- * that clients that announce requests and never send them cannot keep everybody else out; what {@link StalledFrames}
- * takes back from them serves the others. A request that is more than the share of its size is let in alone, so nobody
- * waits for ever. Safe for use by many threads; waiting connections are served in order of arrival within each size.
+ * The memory budget for requests that are being read or await a response. A handler must bound any bytes that it retains after responding.
+ * Large requests share half of the budget, and an eighth is reserved for complete requests, so clients that announce requests and never
+ * send them cannot starve the others. Memory that {@link StalledFrames} reclaims from them goes to other requests. A request larger than
+ * the share of its size class is admitted alone, so none waits forever. Thread-safe; waiting connections are served in arrival order within
+ * each size class.
  */
 final class RequestMemory {
     private final long limitBytes;
@@ -37,7 +37,7 @@ final class RequestMemory {
         void evict(Grant grant, int enoughBytes);
     }
 
-    /** Asks for {@code bytes}; if the returned grant is not given yet, {@code holder} is told later on some thread. */
+    /** Requests {@code bytes}. If the returned grant is still pending, {@code holder} is notified later on an arbitrary thread. */
     synchronized Grant acquire(int bytes, Holder holder) {
         Grant grant = new Grant(bytes, holder, clock.nanoTime());
         Lane lane = lane(grant.size);
@@ -57,11 +57,11 @@ final class RequestMemory {
         return whole.waiting.size() + small.waiting.size() + large.waiting.size();
     }
 
-    /** The bytes that requests of {@code size} wait for, or 0 if the first of them has waited less than {@code patienceNanos}. */
-    synchronized long wantedBytes(RequestSize size, long patienceNanos) {
+    /** The bytes that requests of {@code size} wait for, or 0 if the first of them has waited less than {@code timeoutNanos}. */
+    synchronized long wantedBytes(RequestSize size, long timeoutNanos) {
         Lane lane = lane(size);
         Grant first = lane.waiting.peek();
-        if (first == null || clock.nanoTime() - first.sinceNanos < patienceNanos) {
+        if (first == null || clock.nanoTime() - first.sinceNanos < timeoutNanos) {
             return 0;
         }
         return lane.waiting.stream().mapToLong(Grant::bytes).sum();
@@ -206,7 +206,7 @@ final class RequestMemory {
             return receivedBytes == bytes;
         }
 
-        /** Tells the connection to give up its incomplete frame. */
+        /** Makes the connection discard its incomplete frame. */
         void evict(int enoughBytes) {
             holder.evict(this, enoughBytes);
         }

@@ -17,10 +17,10 @@ final class RequestOrder {
     private static final Set<ApiKeys> SIDE_BY_SIDE =
             EnumSet.of(ApiKeys.PRODUCE, ApiKeys.ENVELOPE, ApiKeys.WRITE_TXN_MARKERS, ApiKeys.ADD_PARTITIONS_TO_TXN);
 
-    /** Begun and not answered; if there are several, they are of one kind. */
-    private final ArrayDeque<PendingRequest> unanswered = new ArrayDeque<>();
+    /** Started requests that await a response. They are all of the same kind. */
+    private final ArrayDeque<PendingRequest> pending = new ArrayDeque<>();
 
-    /** Produces that were ended without an answer and cannot be seen by readers yet. */
+    /** Produce requests that completed without a response and whose records are not yet visible to readers. */
     private int unsettled;
 
     private @Nullable PendingRequest next;
@@ -43,7 +43,7 @@ final class RequestOrder {
         return next != null && next.holdsHeap();
     }
 
-    /** The request that was read last, once it may begin; from then on it is unanswered. */
+    /** Returns the last request read, once it may start. It then counts as in flight. */
     @Nullable
     PendingRequest begin() {
         PendingRequest request = next;
@@ -51,33 +51,33 @@ final class RequestOrder {
             return null;
         }
         next = null;
-        unanswered.add(request);
+        pending.add(request);
         return request;
     }
 
-    /** Whether other requests of the connection may begin while {@code request} is unanswered. */
+    /** Whether other requests on the connection may start while {@code request} is in flight. */
     static boolean isConcurrent(PendingRequest request) {
         return SIDE_BY_SIDE.contains(request.header().apiKey());
     }
 
     private boolean mayBegin(PendingRequest request) {
         ApiKeys api = request.header().apiKey();
-        PendingRequest last = unanswered.peekLast();
+        PendingRequest last = pending.peekLast();
         if (last != null) {
             return SIDE_BY_SIDE.contains(api) && last.header().apiKey() == api;
         }
         return unsettled == 0 || api == ApiKeys.PRODUCE;
     }
 
-    /** Removes and returns the oldest request if its answer is known. */
+    /** Removes and returns the oldest request if its response is ready. */
     @Nullable
-    PendingRequest pollAnswered() {
-        PendingRequest head = unanswered.peek();
-        return head == null || head.outgoing == null ? null : unanswered.poll();
+    PendingRequest pollCompleted() {
+        PendingRequest head = pending.peek();
+        return head == null || head.outgoing == null ? null : pending.poll();
     }
 
-    int unansweredCount() {
-        return unanswered.size();
+    int pendingCount() {
+        return pending.size();
     }
 
     void unsettled() {
@@ -88,10 +88,10 @@ final class RequestOrder {
         unsettled--;
     }
 
-    /** The connection is gone: frees answers that were not sent, and the request that never began. */
+    /** Releases unsent responses and the request that never started, after the connection has closed. */
     void close() {
-        unanswered.forEach(PendingRequest::dropOutgoing);
-        unanswered.clear();
+        pending.forEach(PendingRequest::dropOutgoing);
+        pending.clear();
         if (next != null) {
             next.releaseFrame();
             next = null;

@@ -18,7 +18,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the frames of one connection and remembers what its client says about itself. Used by one thread at a time, except for {@link #client}. */
+/**
+ * Parses the frames of one connection and stores the information that its client reports about itself. Used by one thread at a time, except
+ * for {@link #client}.
+ */
 final class RequestParser {
     private final EnabledApis apis;
     private final ListenerName listener;
@@ -57,14 +60,14 @@ final class RequestParser {
     ConnectedClient client() {
         KafkaPrincipal user = principal;
         String id = clientId;
-        ClientInformation said = clientInformation;
+        ClientInformation reported = clientInformation;
         return new ConnectedClient(
                 client.getAddress().getHostAddress(),
                 listener.value(),
                 user == null ? "" : user.toString(),
                 id == null ? "" : id,
-                said.softwareName(),
-                said.softwareVersion());
+                reported.softwareName(),
+                reported.softwareVersion());
     }
 
     /** A request and the context that it came in. */

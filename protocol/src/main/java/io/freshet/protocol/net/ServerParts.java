@@ -23,7 +23,7 @@ record ServerParts(
         RequestHeap heap,
         ConnectionCounts counts,
         ConnectionRates rates,
-        FailedLogins failedLogins,
+        FailedAuthentications failedAuthentications,
         NetworkMetrics metrics,
         Clock clock,
         LogLimiter warnings,

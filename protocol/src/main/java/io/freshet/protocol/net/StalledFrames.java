@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes memory back from frames that do not arrive while other requests wait for memory. A frame is stalled when, over a
- * second or more, it received less than a thirtieth of its size per second: its client, with Kafka's default request
- * time-out of 30 s, would have given it up before it is complete. The slowest go first, and only as many as the waiting
- * requests need; while nobody waits, a frame may take as long as it likes. Run every {@link #CHECK_MS} by one thread.
+ * Reclaims memory from stalled frames while other requests wait for memory. A frame is stalled if, over at least a second, it received less
+ * than a thirtieth of its size per second: with Kafka's default request timeout of 30 s, its client would abandon it before it is complete.
+ * The slowest frames are evicted first, and only as many as the waiting requests need. If no request is waiting, frames have no time limit.
+ * Run every {@link #CHECK_MS} by one thread.
  */
 final class StalledFrames implements Runnable {
     static final long CHECK_MS = 250;
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double WHOLE_FRAME_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -32,9 +32,9 @@ final class StalledFrames implements Runnable {
 
     @Override
     public void run() {
-        long wantedByLarge = memory.wantedBytes(RequestSize.LARGE, PATIENCE_NANOS);
-        long wantedByOthers = memory.wantedBytes(RequestSize.SMALL, PATIENCE_NANOS)
-                + memory.wantedBytes(RequestSize.WHOLE, PATIENCE_NANOS);
+        long wantedByLarge = memory.wantedBytes(RequestSize.LARGE, TIMEOUT_NANOS);
+        long wantedByOthers = memory.wantedBytes(RequestSize.SMALL, TIMEOUT_NANOS)
+                + memory.wantedBytes(RequestSize.WHOLE, TIMEOUT_NANOS);
         if (wantedByLarge == 0 && wantedByOthers == 0) {
             marks.clear();
             return;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * that the JDK has, so it serves only clients of TLS 1.3. Confined to one event loop.
  */
 final class TlsChoice extends ByteToMessageDecoder {
-    /** Far more than a client sends before it has an answer. */
+    /** Far more than a client sends before it receives a response. */
     private static final int MAX_WAITING_BYTES = 128 << 10;
 
     private final ServerParts parts;
@@ -79,7 +79,7 @@ final class TlsChoice extends ByteToMessageDecoder {
                 : new SslHandler(
                         requireNonNull(security.newTlsEngine(client.getAddress(), client.getPort())),
                         parts.handshakes());
-        // Of larger pieces a rest would be left, which Netty copies together with the next piece.
+        // Larger chunks would leave a remainder, which Netty copies together with the next chunk.
         handler.setWrapDataSize(FairWrites.TLS_RECORD_BYTES);
         handler.setHandshakeTimeoutMillis(leftMs());
         ctx.pipeline().replace(this, null, handler);

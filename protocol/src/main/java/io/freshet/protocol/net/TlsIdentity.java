@@ -49,7 +49,7 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         boolean isTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
         if (isTls) {
-            ctx.close(); // the handshake's end has told why
+            ctx.close(); // the reason was reported when the handshake ended
         } else {
             ctx.fireExceptionCaught(cause);
         }

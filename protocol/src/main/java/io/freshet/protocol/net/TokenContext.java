@@ -12,7 +12,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 
-/** The context of a SASL token that came without a request around it: its answer goes out in the same way. */
+/** The context of a raw SASL token that arrived without a request header. Its response is sent in the same way. */
 final class TokenContext extends RequestContext {
     TokenContext(RequestContext like) {
         super(

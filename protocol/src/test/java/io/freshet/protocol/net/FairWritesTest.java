@@ -41,9 +41,9 @@ class FairWritesTest {
 
     private byte[] sent() {
         ByteBuf all = Unpooled.buffer();
-        for (ByteBuf piece = channel.readOutbound(); piece != null; piece = channel.readOutbound()) {
-            all.writeBytes(piece);
-            piece.release();
+        for (ByteBuf chunk = channel.readOutbound(); chunk != null; chunk = channel.readOutbound()) {
+            all.writeBytes(chunk);
+            chunk.release();
         }
         byte[] content = new byte[all.readableBytes()];
         all.readBytes(content);
@@ -78,7 +78,7 @@ class FairWritesTest {
     }
 
     @Test
-    void aLargeAnswerLeavesInTurns() {
+    void aLargeResponseLeavesInTurns() {
         List<Integer> turns = new ArrayList<>();
         channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             private int bytes;

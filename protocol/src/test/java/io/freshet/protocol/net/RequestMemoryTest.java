@@ -136,7 +136,7 @@ class RequestMemoryTest {
         assertThat(memory.incomplete()).containsExactly(reading);
     }
 
-    /** Whatever happens in whatever order: bounds hold, nobody waits while there is room for all, all of it comes back. */
+    /** In any order of operations, the bounds hold, no request waits while there is room for all, and all memory is released. */
     @Test
     void aRandomMixStaysWithinItsBoundsAndEmpties() {
         long seed = Long.getLong("seed", 20260101L);
@@ -144,8 +144,8 @@ class RequestMemoryTest {
         List<RequestMemory.Grant> live = new ArrayList<>();
         for (int step = 0; step < 20_000; step++) {
             if (random.nextInt(3) > 0 && live.size() < 500) {
-                int[] most = {32 * KIB, 2 * MIB, 9 * MIB};
-                live.add(acquire("any", 1 + random.nextInt(most[random.nextInt(3)])));
+                int[] max = {32 * KIB, 2 * MIB, 9 * MIB};
+                live.add(acquire("any", 1 + random.nextInt(max[random.nextInt(3)])));
             } else if (!live.isEmpty()) {
                 live.remove(random.nextInt(live.size())).giveBack();
             }

@@ -18,17 +18,17 @@ class StalledFramesTest {
     private final StalledFrames stalled = new StalledFrames(memory, clock);
     private final List<String> evicted = new ArrayList<>();
     private final List<String> granted = new ArrayList<>();
-    private final Map<String, RequestMemory.Grant> asked = new HashMap<>();
+    private final Map<String, RequestMemory.Grant> requested = new HashMap<>();
     private final List<String> slow = new ArrayList<>();
 
     /** A request that is closed when it is evicted, as a connection does. */
-    private RequestMemory.Grant ask(String name, int bytes) {
+    private RequestMemory.Grant request(String name, int bytes) {
         RequestMemory.Grant grant = memory.acquire(bytes, new RequestMemory.Holder() {
             @Override
             public void granted() {
                 granted.add(name);
                 if (!slow.contains(name)) {
-                    Objects.requireNonNull(asked.get(name)).received(RequestSize.WHOLE_BYTES);
+                    Objects.requireNonNull(requested.get(name)).received(RequestSize.WHOLE_BYTES);
                 }
             }
 
@@ -42,14 +42,14 @@ class StalledFramesTest {
         if (grant.isGiven()) {
             grant.received(RequestSize.WHOLE_BYTES);
         }
-        asked.put(name, grant);
+        requested.put(name, grant);
         return grant;
     }
 
     private List<RequestMemory.Grant> fill(String name) {
         List<RequestMemory.Grant> grants = new ArrayList<>();
         for (int i = 0; i < 7; i++) {
-            grants.add(ask(name + i, 2 * MIB));
+            grants.add(request(name + i, 2 * MIB));
         }
         assertThat(grants).allMatch(RequestMemory.Grant::isGiven);
         return grants;
@@ -72,8 +72,8 @@ class StalledFramesTest {
     @Test
     void silentFramesGoAfterASecondAsManyAsTheWaitingNeed() {
         fill("silent");
-        ask("a", 2 * MIB);
-        ask("b", MIB);
+        request("a", 2 * MIB);
+        request("b", MIB);
         pass(750);
         assertThat(evicted).isEmpty();
         pass(250);
@@ -87,7 +87,7 @@ class StalledFramesTest {
     void aFrameThatLaterStopsIsFoundToo() {
         List<RequestMemory.Grant> frames = fill("late");
         frames.forEach(frame -> frame.received(MIB));
-        ask("a", MIB);
+        request("a", MIB);
         pass(1000);
         assertThat(evicted).isEmpty();
         pass(1000);
@@ -102,14 +102,14 @@ class StalledFramesTest {
         }
         List<RequestMemory.Grant> silent = fill("silent");
         for (String name : slow) {
-            ask(name, 2 * MIB);
+            request(name, 2 * MIB);
         }
         silent.forEach(RequestMemory.Grant::giveBack);
         assertThat(granted).containsExactlyElementsOf(slow);
-        ask("a", MIB);
+        request("a", MIB);
         pass(5000);
         assertThat(evicted).isEmpty();
-        slow.forEach(name -> Objects.requireNonNull(asked.get(name)).received(RequestSize.WHOLE_BYTES));
+        slow.forEach(name -> Objects.requireNonNull(requested.get(name)).received(RequestSize.WHOLE_BYTES));
         pass(750);
         assertThat(evicted).isEmpty();
         pass(250);
@@ -120,7 +120,7 @@ class StalledFramesTest {
     @Test
     void drippingFramesAreEvicted() {
         List<RequestMemory.Grant> frames = fill("drip");
-        ask("a", MIB);
+        request("a", MIB);
         for (int i = 0; i < 4; i++) {
             frames.forEach(frame -> frame.received(frame.receivedBytes() + 1));
             pass(250);
@@ -131,7 +131,7 @@ class StalledFramesTest {
     @Test
     void framesThatWouldBeCompleteInHalfAMinuteAreLeftAlone() {
         List<RequestMemory.Grant> frames = fill("honest");
-        ask("a", MIB);
+        request("a", MIB);
         for (int i = 0; i < 100; i++) {
             frames.forEach(frame -> frame.received(frame.receivedBytes() + frame.bytes() / 30 / 4 + 1));
             pass(250);
@@ -144,7 +144,7 @@ class StalledFramesTest {
     @Test
     void theSlowestGoesFirst() {
         List<RequestMemory.Grant> frames = fill("slow");
-        ask("a", MIB);
+        request("a", MIB);
         for (int i = 0; i < 4; i++) {
             for (int f = 0; f < frames.size(); f++) {
                 frames.get(f).received(frames.get(f).receivedBytes() + 1000 + 100 * ((f + 4) % 7));
@@ -157,7 +157,7 @@ class StalledFramesTest {
     @Test
     void completeRequestsAreTheHandlersAndStay() {
         fill("handled").forEach(frame -> frame.received(frame.bytes()));
-        ask("a", MIB);
+        request("a", MIB);
         pass(60_000);
         assertThat(evicted).isEmpty();
         assertThat(granted).isEmpty();
@@ -165,14 +165,14 @@ class StalledFramesTest {
 
     @Test
     void largeFramesMakeRoomForAllAndSmallOnesNotForLargeOnes() {
-        ask("large", 100 * MIB);
+        request("large", 100 * MIB);
         for (int i = 0; i < 3; i++) {
-            ask("small" + i, 2 * MIB);
+            request("small" + i, 2 * MIB);
         }
-        ask("next large", 90 * MIB);
+        request("next large", 90 * MIB);
         pass(1000);
         assertThat(evicted).containsExactly("large");
-        ask("third large", 80 * MIB);
+        request("third large", 80 * MIB);
         pass(2000);
         assertThat(evicted).containsExactly("large", "next large");
         assertThat(granted).containsExactly("next large", "third large");
@@ -182,16 +182,16 @@ class StalledFramesTest {
     void whoeverComesBackForMoreIsEvictedAgainAndTheQueueMovesOn() {
         fill("first");
         for (int i = 0; i < 50; i++) {
-            ask("again" + i, 2 * MIB);
+            request("again" + i, 2 * MIB);
         }
-        ask("honest", MIB);
+        request("honest", MIB);
         pass(250);
         assertThat(granted).isEmpty();
         int seconds = 0;
         while (!granted.contains("honest")) {
             assertThat(seconds++).isLessThan(60 / 7 + 2);
             pass(1000);
-            ask("back" + seconds, 2 * MIB);
+            request("back" + seconds, 2 * MIB);
         }
         assertThat(evicted).hasSizeGreaterThan(50);
     }

@@ -6,7 +6,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.mirror.MirrorKeys;
-import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.metadata.mirror.MirrorReader;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
@@ -18,16 +18,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Whose a store says it is. Blocks on the store.
+ * The ownership recorded in a store. Operations block on the store.
  *
- * @param said what {@code meta/owner} says; empty if there is none
+ * @param stored the content of {@code meta/owner}; empty if it does not exist
  * @param mirrored the cluster whose metadata mirror the store holds
  */
-public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) {
+public record OwnerObject(Optional<StoreOwner> stored, Optional<String> mirrored) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     public static OwnerObject read(ObjectStore store) {
-        return new OwnerObject(ownerOf(store), MirrorReading.clusterId(new ObjectMirrorStore(store)));
+        return new OwnerObject(ownerOf(store), MirrorReader.clusterId(new ObjectMirrorStore(store)));
     }
 
     /** Whether {@code meta/owner} exists and names the cluster. Does not block. */
@@ -45,12 +45,12 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
 
     /** The cluster that the store belongs to: a mirror counts where no owner is named. */
     public Optional<String> clusterId() {
-        return said.map(StoreOwner::clusterId).or(() -> mirrored);
+        return stored.map(StoreOwner::clusterId).or(() -> mirrored);
     }
 
     /** Up to which id an operator accepted that objects are missing. */
     public long lossAcceptedTo() {
-        return said.map(StoreOwner::lossAcceptedTo).orElse(0L);
+        return stored.map(StoreOwner::lossAcceptedTo).orElse(0L);
     }
 
     private static Optional<StoreOwner> ownerOf(ObjectStore store) {
@@ -74,7 +74,7 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
         return Optional.of(StoreOwner.decode(content.array(), where));
     }
 
-    /** Names the owner of a store that has none; false if somebody else did. */
+    /** Sets the owner of an unowned store. Returns false if another process set it first. */
     static boolean claim(ObjectStore store, StoreOwner owner) {
         return Waiting.on(
                         "the claim of " + store.describe(),
@@ -84,10 +84,10 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
     }
 
     /**
-     * Names the owner, whoever was it before.
+     * Sets the owner, replacing any previous one.
      *
-     * @param dropsMirror whether the mirror of another cluster's metadata is to be found no more, so that the new owner can have one;
-     *     its pieces stay
+     * @param dropsMirror whether to detach another cluster's metadata mirror so that the new owner can create its own; the mirror segments
+     *     remain
      */
     public static void handOver(ObjectStore store, StoreOwner owner, boolean dropsMirror) {
         Waiting.on(

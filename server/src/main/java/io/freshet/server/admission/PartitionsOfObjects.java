@@ -15,7 +15,9 @@ final class PartitionsOfObjects {
 
     private PartitionsOfObjects() {}
 
-    /** Names of partitions whose last segment lies in one of {@code objectIds}; none on a node that does not keep all manifests. */
+    /**
+     * The names of partitions whose last segment is stored in one of {@code objectIds}; empty on a node that does not keep all manifests.
+     */
     static List<String> names(MetadataNode metadata, List<Long> objectIds) {
         List<String> names = new ArrayList<>();
         if (!metadata.keepsEverything()) {

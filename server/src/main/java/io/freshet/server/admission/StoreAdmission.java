@@ -4,12 +4,12 @@ package io.freshet.server.admission;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.ownership.NewestObjects;
-import io.freshet.broker.ownership.RememberedOwner;
-import io.freshet.broker.ownership.StoreJudge;
-import io.freshet.broker.ownership.StoreJudge.Claimant;
-import io.freshet.broker.ownership.StoreJudge.StoreSays;
-import io.freshet.broker.ownership.StoreJudge.Verdict;
 import io.freshet.broker.ownership.StoreOwner;
+import io.freshet.broker.ownership.StoreOwnerFile;
+import io.freshet.broker.ownership.StoreOwnershipCheck;
+import io.freshet.broker.ownership.StoreOwnershipCheck.Claimant;
+import io.freshet.broker.ownership.StoreOwnershipCheck.StoreState;
+import io.freshet.broker.ownership.StoreOwnershipCheck.Verdict;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.OpenedParts;
@@ -21,7 +21,7 @@ import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.ObjectState;
-import io.freshet.metadata.state.ObjectsAtRest;
+import io.freshet.metadata.state.OfflineObjectState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.ScanPage;
@@ -29,8 +29,8 @@ import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.server.MetadataWiring;
 import io.freshet.server.StorageWiring;
 import io.freshet.server.StorageWiring.OpenedStore;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
-import io.freshet.server.lifecycle.Runtime;
 import io.freshet.server.quorum.QuorumReads;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -47,8 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets this start use the object store, or refuses it before anything is written there: the store must be this cluster's and hold the newest
- * objects that the quorum knows. Used by the thread that starts the server, and blocks it.
+ * Accepts or rejects the object store at startup, before anything is written to it. The store must belong to this cluster and contain the
+ * newest objects known to the quorum. Runs on the startup thread and blocks it.
  */
 public final class StoreAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(StoreAdmission.class);
@@ -58,20 +58,20 @@ public final class StoreAdmission {
     private static final int LISTED = 1000;
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final StorageWiring wiring;
     private final OpenedStore opened;
-    private final StoreRefusal refusal;
+    private final StoreRejection rejection;
     private OwnerObject owner;
     private @Nullable StoreMark admitted;
 
-    public StoreAdmission(ServerConfig config, Runtime runtime, StorageWiring wiring, OpenedStore opened) {
+    public StoreAdmission(ServerConfig config, NodeRuntime runtime, StorageWiring wiring, OpenedStore opened) {
         this.config = config;
         this.runtime = runtime;
         this.wiring = wiring;
         this.opened = opened;
         this.owner = opened.owner();
-        this.refusal = new StoreRefusal(config.storageUri(), opened.store().describe());
+        this.rejection = new StoreRejection(config.storageUri(), opened.store().describe());
     }
 
     private Path directory() {
@@ -79,32 +79,32 @@ public final class StoreAdmission {
     }
 
     /**
-     * The first look, when all that is known of the cluster is its directory, if it has one: refuses what belongs to another cluster.
+     * The first check, when only the cluster's directory, if any, is known. Rejects a store that belongs to another cluster.
      *
      * @param mayRestore whether an unformatted directory becomes that of the cluster whose mirror the store holds, if it has one
-     * @throws FreshetException INVALID if the store is not for this directory
+     * @throws FreshetException INVALID if the store does not match this directory
      */
     void requireOwn(boolean mayRestore) {
         Optional<String> named = owner.clusterId();
         if (MetadataFormat.isFormatted(directory())) {
             Claimant cluster = claimant(0, Optional.empty());
-            if (StoreJudge.judge(cluster, says(List.of(), false)) == Verdict.ANOTHERS) {
-                throw refusal.another(cluster.clusterId(), named.orElseThrow(), directory());
+            if (StoreOwnershipCheck.evaluate(cluster, storeState(List.of(), false)) == Verdict.ANOTHERS) {
+                throw rejection.another(cluster.clusterId(), named.orElseThrow(), directory());
             }
             return;
         }
         if (mayRestore && owner.mirrored().isPresent()) {
             if (!named.equals(owner.mirrored())) {
-                throw refusal.oldMirror(owner.mirrored().orElseThrow(), named.orElseThrow());
+                throw rejection.oldMirror(owner.mirrored().orElseThrow(), named.orElseThrow());
             }
             return;
         }
         if (named.isPresent()) {
-            throw refusal.ownedButUnformatted(named.get(), directory());
+            throw rejection.ownedButUnformatted(named.get(), directory());
         }
         Optional<String> found = firstKey();
         if (found.isPresent()) {
-            throw refusal.usedButUnformatted(found.get(), directory());
+            throw rejection.usedButUnformatted(found.get(), directory());
         }
     }
 
@@ -118,51 +118,51 @@ public final class StoreAdmission {
         if (before != null) {
             return before;
         }
-        // In this order: whoever has told the quorum of its store has claimed that before, perhaps since this one was
-        // opened.
+        // The order matters: a broker claims its store before reporting it to the quorum, possibly after the store was
+        // opened here.
         Optional<StoreMark> known = MemberState.store(metadata.manifests().members());
-        if (owner.said().isEmpty()) {
+        if (owner.stored().isEmpty()) {
             owner = OwnerObject.read(opened.store());
         }
-        Found found = look(metadata);
+        Found found = inspect(metadata);
         Claimant cluster = claimant(found.objects.size(), known);
         Optional<String> stranger = Optional.empty();
         if (found.objects.isEmpty()) {
             stranger = owner.clusterId().isEmpty() ? stranger(metadata) : ofPredecessor(metadata, cluster);
         }
-        StoreSays store = says(found.missing, stranger.isPresent());
-        StoreMark mark = switch (StoreJudge.judge(cluster, store)) {
+        StoreState store = storeState(found.missing, stranger.isPresent());
+        StoreMark mark = switch (StoreOwnershipCheck.evaluate(cluster, store)) {
             case OURS, UNCLAIMED -> own(cluster);
             case INHERITED -> inherit(cluster.clusterId());
             case ANOTHERS ->
-                throw refusal.another(cluster.clusterId(), store.owner().orElseThrow(), directory());
+                throw rejection.another(cluster.clusterId(), store.owner().orElseThrow(), directory());
             case BEHIND -> throw behind(metadata, cluster.clusterId(), found);
-            case STRANGERS -> throw refusal.strangers(cluster.clusterId(), stranger.orElse(""));
-            case PREDECESSORS -> throw refusal.predecessors(cluster.clusterId(), stranger.orElse(""));
-            case EMPTIED -> throw refusal.emptied(cluster.clusterId());
-            case SECOND -> throw refusal.second(cluster.clusterId());
+            case STRANGERS -> throw rejection.strangers(cluster.clusterId(), stranger.orElse(""));
+            case PREDECESSORS -> throw rejection.predecessors(cluster.clusterId(), stranger.orElse(""));
+            case EMPTIED -> throw rejection.emptied(cluster.clusterId());
+            case SECOND -> throw rejection.second(cluster.clusterId());
         };
         if (!Optional.of(cluster.clusterId()).equals(cluster.rememberedOwner())) {
-            RememberedOwner.save(directory(), cluster.clusterId());
+            StoreOwnerFile.save(directory(), cluster.clusterId());
         }
         admitted = mark;
         return mark;
     }
 
     /**
-     * The second look before a mirror is opened, since that is written from the node's first moment on. The database that the last
-     * run left tells enough if the store names this cluster; else a node without a mirror is started for this alone.
+     * Runs the second check before a mirror is opened, because the node writes to the mirror as soon as it starts. If the store's owner is
+     * this cluster, the database from the last run is sufficient; otherwise a node without a mirror is started just for this check.
      */
     void admitBeforeMirror() {
-        boolean looksRight = ObjectsAtRest.read(directory(), owner.lossAcceptedTo(), LOOKED_UP)
+        boolean looksRight = OfflineObjectState.read(directory(), owner.lossAcceptedTo(), LOOKED_UP)
                 .filter(this::isAllThere)
                 .isPresent();
         if (looksRight) {
             return;
         }
         PrometheusMeterRegistry unread = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        Runtime trial =
-                new Runtime(runtime.clock(), runtime.scheduler(), runtime.randomness(), unread, runtime.security());
+        NodeRuntime trial =
+                new NodeRuntime(runtime.clock(), runtime.scheduler(), runtime.randomness(), unread, runtime.security());
         try (OpenedParts parts = new OpenedParts()) {
             parts.add("metrics", unread::close);
             admit(new MetadataWiring(config, trial).start(Optional.empty(), new Readiness(trial.clock()), parts));
@@ -170,21 +170,23 @@ public final class StoreAdmission {
     }
 
     /** Whether the store, which names this cluster, has what the last run counted on; a cluster without objects knows its store by the mark. */
-    private boolean isAllThere(ObjectsAtRest last) {
+    private boolean isAllThere(OfflineObjectState last) {
         if (last.newest().isEmpty()) {
-            return owner.said().isPresent()
-                    && last.store().filter(owner.said().get().mark()::mayFollow).isPresent();
+            return owner.stored().isPresent()
+                    && last.store()
+                            .filter(owner.stored().get().mark()::mayFollow)
+                            .isPresent();
         }
         return owner.clusterId().isPresent() && missing(last.newest()).isEmpty();
     }
 
     private Claimant claimant(int liveObjects, Optional<StoreMark> store) {
         return new Claimant(
-                MetadataFormat.clusterId(directory()), RememberedOwner.load(directory()), liveObjects, store);
+                MetadataFormat.clusterId(directory()), StoreOwnerFile.load(directory()), liveObjects, store);
     }
 
-    private StoreSays says(List<Long> missing, boolean hasStrangers) {
-        return new StoreSays(owner.clusterId(), owner.said().map(StoreOwner::mark), missing, hasStrangers);
+    private StoreState storeState(List<Long> missing, boolean hasStrangers) {
+        return new StoreState(owner.clusterId(), owner.stored().map(StoreOwner::mark), missing, hasStrangers);
     }
 
     private StoreMark newMark() {
@@ -200,7 +202,7 @@ public final class StoreAdmission {
     private FreshetException behind(MetadataNode metadata, String clusterId, Found found) {
         List<String> partitions = PartitionsOfObjects.names(metadata, found.missing);
         boolean canDoWithout = partitions.isEmpty() && metadata.keepsEverything();
-        return refusal.behind(clusterId, found.objects, found.missing, partitions, canDoWithout);
+        return rejection.behind(clusterId, found.objects, found.missing, partitions, canDoWithout);
     }
 
     private StoreMark inherit(String clusterId) {
@@ -219,9 +221,9 @@ public final class StoreAdmission {
     /** Writes the cluster's name where none is. */
     private StoreMark own(Claimant cluster) {
         prove();
-        Optional<StoreOwner> said = owner.said();
-        if (said.isPresent()) {
-            return said.get().mark();
+        Optional<StoreOwner> stored = owner.stored();
+        if (stored.isPresent()) {
+            return stored.get().mark();
         }
         StoreOwner wanted =
                 new StoreOwner(cluster.clusterId(), 0, cluster.store().orElseGet(this::newMark));
@@ -229,20 +231,20 @@ public final class StoreAdmission {
             return wanted.mark();
         }
         StoreOwner winner = OwnerObject.read(opened.store())
-                .said()
+                .stored()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         StoreOwner.KEY + " in " + opened.store().describe()
                                 + " was deleted during startup; find out what deletes it, and then restart the "
                                 + "broker"));
         if (!winner.clusterId().equals(cluster.clusterId())) {
-            throw refusal.another(cluster.clusterId(), winner.clusterId(), directory());
+            throw rejection.another(cluster.clusterId(), winner.clusterId(), directory());
         }
         return winner.mark();
     }
 
     /** Which of the newest live objects the store has. One that is missing counts only if the quorum still needs it after that. */
-    private Found look(MetadataNode metadata) {
+    private Found inspect(MetadataNode metadata) {
         QuorumReads quorum = new QuorumReads(metadata);
         for (int look = 1; ; look++) {
             List<LiveObject> newest = NewestObjects.find(quorum::objects, owner.lossAcceptedTo(), LOOKED_UP);
@@ -303,8 +305,8 @@ public final class StoreAdmission {
     }
 
     /**
-     * An object that this cluster cannot have written, which knows no live one. A cluster that no broker ever joined has written nothing;
-     * another may have left uploads that it never committed, or whose commit is under way.
+     * Finds an object that this cluster, which knows no live objects, cannot have written. A cluster that no broker ever joined has written
+     * nothing; any other may have left uploads that were never committed or whose commit is in flight.
      */
     private Optional<String> stranger(MetadataNode metadata) {
         if (metadata.image().cluster().brokers().isEmpty()) {
@@ -334,7 +336,7 @@ public final class StoreAdmission {
      */
     private Optional<String> ofPredecessor(MetadataNode metadata, Claimant cluster) {
         boolean isClaimed =
-                owner.said().filter(said -> said.mark().wordMs() > 0).isPresent();
+                owner.stored().filter(stored -> stored.mark().wordMs() > 0).isPresent();
         if (cluster.rememberedOwner().isPresent() || hasHistory(metadata)) {
             return Optional.empty();
         }

@@ -6,7 +6,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.QuorumContact;
 import io.freshet.metadata.QuorumNode;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +57,7 @@ public final class QuorumWatch {
         this.graceNs = grace.toNanos();
     }
 
-    public static QuorumWatch start(QuorumNode node, ServerConfig config, Runtime runtime, OpenedParts opened) {
+    public static QuorumWatch start(QuorumNode node, ServerConfig config, NodeRuntime runtime, OpenedParts opened) {
         Clock clock = runtime.clock();
         // Without auto-join, an observer is ready: its operator may wait for that before adding it.
         boolean autoJoins = config.kafka().getBoolean(QuorumConfig.QUORUM_AUTO_JOIN_ENABLE_CONFIG);

@@ -49,7 +49,7 @@ public final class SocketProbes implements AutoCloseable {
     private final class Probe implements ListenerProbe {
         private final Endpoint endpoint;
 
-        /** The host name is not resolved again, because a refusal from another address would prove nothing. */
+        /** The host name is not resolved again, because a refused connection to another address would prove nothing. */
         private volatile @Nullable InetSocketAddress reached;
 
         Probe(Endpoint endpoint) {

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a broker that cannot reach the object store gives up its partitions, and when it returns. The store is probed only after a sign
- * of trouble. The broker leaves when, for a whole timeout, it makes no progress, all of its probes fail, and each time another broker's probe
- * succeeds. It returns when all of its probes succeed for a whole timeout, so an intermittent connection does not move partitions back and
- * forth. State is guarded by this object's lock.
+ * Decides when a broker that cannot reach the object store releases its partitions, and when it returns. The store is probed only after a
+ * sign of trouble. The broker leaves when, for a whole timeout, it makes no progress, all of its probes fail, and each time another
+ * broker's probe succeeds. It returns when all of its probes succeed for a whole timeout, so an intermittent connection does not move
+ * partitions back and forth. State is guarded by this object's lock.
  */
 public final class StoreIsolation implements AutoCloseable {
     private static final long MAX_PERIOD_MS = 1_000;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.inspect;
 
+import io.freshet.broker.http.HttpPermissions;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
-import io.freshet.broker.http.Viewer;
-import io.freshet.http.WebReply;
+import io.freshet.http.WebResponse;
 import io.freshet.metadata.MetadataNode;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,12 +17,13 @@ public record BalanceQueries(MetadataNode metadata, String bootstrap) {
     public static final String PATH = "/api/balance";
 
     public void addTo(HttpRoutes routes) {
-        routes.get(PATH, Permission.DESCRIBE_CLUSTER, call -> balance(call.viewer()));
+        routes.get(PATH, Permission.DESCRIBE_CLUSTER, call -> balance(call.permissions()));
     }
 
-    private CompletableFuture<WebReply> balance(Viewer viewer) {
+    private CompletableFuture<WebResponse> balance(HttpPermissions permissions) {
         return metadata.controller()
                 .describeBalance()
-                .thenApply(balance -> HttpRoutes.json(200, BalancePages.of(balance, bootstrap, viewer::seesTopic)));
+                .thenApply(balance ->
+                        HttpRoutes.json(200, BalanceResponses.of(balance, bootstrap, permissions::seesTopic)));
     }
 }

@@ -7,8 +7,8 @@ import io.freshet.metadata.ObjectState;
 import java.util.List;
 
 /**
- * Objects and manifests as the quorum knows them, also where this node does not keep them: then they are asked from the leader. Every
- * call may block, and fails with UNAVAILABLE if there is no answer.
+ * The quorum's view of objects and manifests, which is fetched from the leader if this node does not store them. Every call may block, and
+ * fails with UNAVAILABLE if there is no response.
  */
 public interface StateSource {
     /** Up to {@code limit} objects that manifests name, with ids above {@code afterObjectId}, ascending. */

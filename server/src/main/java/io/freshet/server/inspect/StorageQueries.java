@@ -36,8 +36,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
- * Answers the pages of {@link StoragePages} from the metadata and the open partitions. Manifests are read from the disk, or asked
- * from the quorum's leader, so pages are made on an executor of their own. Every page is bounded by its limit. Safe for use by many threads.
+ * Builds the {@link StorageResponses} from the metadata and the open partitions. Manifests are read from disk or fetched from the quorum
+ * leader, so responses are built on a dedicated executor. Every response is bounded by its limit. Thread-safe.
  */
 public final class StorageQueries {
     private static final int LATER_SEGMENTS = 1_000;
@@ -46,7 +46,7 @@ public final class StorageQueries {
             DESCRIBE_CLUSTER.and(Permission.topic(AclOperation.DESCRIBE));
 
     private final Parts parts;
-    private final Supplier<StoragePages.Overview> overview;
+    private final Supplier<StorageResponses.Overview> overview;
     private final Executor executor;
 
     /**
@@ -62,7 +62,7 @@ public final class StorageQueries {
             ToLongFunction<WalState> acknowledgedEndSlot) {}
 
     /** @param executor builds the responses; it may block */
-    public StorageQueries(Parts parts, Supplier<StoragePages.Overview> overview, Executor executor) {
+    public StorageQueries(Parts parts, Supplier<StorageResponses.Overview> overview, Executor executor) {
         this.parts = parts;
         this.overview = overview;
         this.executor = executor;
@@ -89,21 +89,21 @@ public final class StorageQueries {
         return call -> CompletableFuture.supplyAsync(() -> HttpRoutes.json(200, result.apply(call)), executor);
     }
 
-    private static StoragePages.Streams streams(Parts now, Query query) {
+    private static StorageResponses.Streams streams(Parts now, Query query) {
         Manifests manifests = now.metadata.manifests();
         int limit = query.limit();
-        List<StoragePages.Stream> found = new ArrayList<>();
+        List<StorageResponses.Stream> found = new ArrayList<>();
         // The streams of deleted topics are skipped, and a client continues after the last stream that it has received.
         List<Long> ids = manifests.streamIds(query.number("after", -1), limit);
         while (!ids.isEmpty()) {
             for (long id : ids) {
                 manifests.stream(id)
-                        .ifPresent(state -> found.add(new StoragePages.Stream(
+                        .ifPresent(state -> found.add(new StorageResponses.Stream(
                                 id, state.leaderEpoch(), state.ownerId(), state.startOffset(), endOffset(now, state))));
             }
             ids = manifests.streamIds(ids.get(ids.size() - 1), limit - found.size());
         }
-        return new StoragePages.Streams(found, found.size() == limit);
+        return new StorageResponses.Streams(found, found.size() == limit);
     }
 
     /** A broker-only node may have a stale end offset, which {@code fsck} would find to contradict the leader's manifest. */
@@ -120,33 +120,33 @@ public final class StorageQueries {
         return endOffset;
     }
 
-    private static StoragePages.Segments segments(StateSource state, Query query) {
+    private static StorageResponses.Segments segments(StateSource state, Query query) {
         int limit = query.limit();
         List<StreamSegment> rows = state.segments(query.number("stream", -1), query.number("from", 0), limit);
-        return new StoragePages.Segments(rows, rows.size() == limit);
+        return new StorageResponses.Segments(rows, rows.size() == limit);
     }
 
-    private static StoragePages.Objects objects(StateSource state, Query query) {
+    private static StorageResponses.Objects objects(StateSource state, Query query) {
         int limit = query.limit();
         List<LiveObject> rows = state.objects(query.number("after", -1), limit);
-        return new StoragePages.Objects(rows, rows.size() == limit);
+        return new StorageResponses.Objects(rows, rows.size() == limit);
     }
 
-    private static StoragePages.Known known(StateSource state, Query query) {
+    private static StorageResponses.Known known(StateSource state, Query query) {
         List<String> states = state.objectStates(query.numbers("ids")).stream()
                 .map(known -> known.name().toLowerCase(Locale.ROOT))
                 .toList();
-        return new StoragePages.Known(states);
+        return new StorageResponses.Known(states);
     }
 
-    private static StoragePages.Wals wals(Parts now, Query query) {
+    private static StorageResponses.Wals wals(Parts now, Query query) {
         long broker = query.number("broker", -1);
         long epoch = query.number("epoch", -1);
         int limit = query.limit();
-        List<StoragePages.Wal> found = now.metadata.manifests().wals().stream()
+        List<StorageResponses.Wal> found = now.metadata.manifests().wals().stream()
                 .filter(wal -> wal.brokerId() > broker || (wal.brokerId() == broker && wal.brokerEpoch() > epoch))
                 .limit(limit)
-                .map(wal -> new StoragePages.Wal(
+                .map(wal -> new StorageResponses.Wal(
                         wal.brokerId(),
                         wal.brokerEpoch(),
                         wal.startSlot(),
@@ -157,7 +157,7 @@ public final class StorageQueries {
                         wal.placement().stores(),
                         isOwnerAlive(now, wal)))
                 .toList();
-        return new StoragePages.Wals(found, found.size() == limit);
+        return new StorageResponses.Wals(found, found.size() == limit);
     }
 
     private static boolean isOwnerAlive(Parts now, WalState wal) {
@@ -165,26 +165,26 @@ public final class StorageQueries {
         return owner != null && owner.epoch() == wal.registration() && !owner.fenced();
     }
 
-    private static StoragePages.Topic topic(Parts now, String name) {
+    private static StorageResponses.Topic topic(Parts now, String name) {
         TopicImage topic = now.metadata.image().topics().getTopic(name);
         if (topic == null) {
             throw new FreshetException(ErrorKind.MISSING, "Topic " + name + " does not exist");
         }
-        List<StoragePages.Partition> partitions = new ArrayList<>();
+        List<StorageResponses.Partition> partitions = new ArrayList<>();
         topic.partitions().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> partitions.add(partition(now, topic, entry.getKey(), entry.getValue())));
-        return new StoragePages.Topic(name, topic.id().toString(), partitions);
+        return new StorageResponses.Topic(name, topic.id().toString(), partitions);
     }
 
-    private static StoragePages.Partition partition(
+    private static StorageResponses.Partition partition(
             Parts now, TopicImage topic, int number, PartitionRegistration registration) {
         Manifests manifests = now.metadata.manifests();
         OptionalLong streamId = manifests.streamId(topic.id(), number);
         Optional<StreamState> state = streamId.isPresent() ? manifests.stream(streamId.getAsLong()) : Optional.empty();
         Optional<StreamLog> log =
                 now.partitions.apply(new TopicPartition(topic.name(), number)).map(Partition::stream);
-        return new StoragePages.Partition(
+        return new StorageResponses.Partition(
                 number,
                 streamId.orElse(-1),
                 registration.leaderEpoch,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a running node tells {@code freshet storage} about streams and objects, as JSON over the console's HTTP. Read-only. */
+/**
+ * The read-only JSON endpoints on the console's HTTP listener from which {@code freshet storage} reads a running node's streams and
+ * objects.
+ */
 @NullMarked
 package io.freshet.server.inspect;
 

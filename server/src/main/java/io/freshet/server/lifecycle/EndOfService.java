@@ -17,19 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a part that the node cannot do without has failed for good: its metadata, its place in the cluster that another
- * process has taken, or an s3 WAL lane that was fenced, as another owner may have its records. Such a node must end rather than answer half of what it is asked.
- * A block lane that fails is brought back instead. Safe for use by many threads; the first failure counts.
+ * Detects the permanent failure of an essential component: the node's metadata failed, another process took its registration, or its S3 WAL
+ * was fenced, so that another owner may have its records. Such a node must stop instead of serving only some requests. A failed block WAL
+ * is recovered instead. Thread-safe; the first failure wins.
  */
 public final class EndOfService {
     private static final Logger LOG = LoggerFactory.getLogger(EndOfService.class);
-    private static final long LOOK_PERIOD_MS = 200;
+    private static final long CHECK_PERIOD_MS = 200;
 
     /**
-     * A broker that is cut off together with the controller that it asks, often one and the same process, is told that its session goes
-     * on, while others end the session and take its WAL. That lasts until this controller gives up, plus a session.
+     * A broker that is isolated together with its controller, often in the same process, still has its session confirmed while other nodes
+     * end the session and take over its WAL. This lasts until that controller resigns, plus one session.
      */
-    private static final long PATIENCE_MS = 20_000;
+    private static final long TIMEOUT_MS = 20_000;
 
     private final CompletableFuture<FreshetException> failure = new CompletableFuture<>();
     private final Consumer<String> announcement;
@@ -39,7 +39,7 @@ public final class EndOfService {
     private long looksInDoubt;
     private volatile boolean isSuspended;
 
-    /** {@code announcement} is told why, once, before {@link #failure} completes. */
+    /** {@code announcement} is called once with the reason, before {@link #failure} completes. */
     public EndOfService(Consumer<String> announcement) {
         this.announcement = announcement;
     }
@@ -57,8 +57,8 @@ public final class EndOfService {
     }
 
     /**
-     * The broker has given up its session, and cannot restart yet. Until {@link #resume}, losing its WAL or its registration is expected and
-     * does not end the node, which may be a voter.
+     * Called when the broker has abandoned its session and cannot restart yet. Until {@link #resume}, losing its WAL or its registration is
+     * expected and does not stop the node, which may be a voter.
      */
     public void suspend() {
         isSuspended = true;
@@ -107,8 +107,8 @@ public final class EndOfService {
     }
 
     /**
-     * Whether the failure was a lapsed session, or the loss of a WAL that others took over because of that; a new registration
-     * mends it. A WAL that is taken from a broker whose session goes on all the same is somebody's mistake: that needs a look.
+     * Whether the failure was an expired session or the resulting takeover of a WAL, which re-registering fixes. The takeover of a WAL from
+     * a broker with a live session indicates a mistake and needs investigation.
      */
     public boolean mayRejoin() {
         FreshetException reason = failure.getNow(null);
@@ -121,7 +121,7 @@ public final class EndOfService {
      */
     public Scheduler.Cancellable watchWal(Supplier<Optional<FreshetException>> laneFailure, Scheduler scheduler) {
         return scheduler.scheduleRepeatedly(
-                LOOK_PERIOD_MS, () -> laneFailure.get().ifPresent(this::lost));
+                CHECK_PERIOD_MS, () -> laneFailure.get().ifPresent(this::lost));
     }
 
     private synchronized void lost(FreshetException reason) {
@@ -130,14 +130,14 @@ public final class EndOfService {
         }
         Lease held = lease;
         boolean isInDoubt = reason.kind() == ErrorKind.FENCED && held != null && held.isHeld();
-        if (!isInDoubt || looksInDoubt > PATIENCE_MS / LOOK_PERIOD_MS) {
+        if (!isInDoubt || looksInDoubt > TIMEOUT_MS / CHECK_PERIOD_MS) {
             end(reason);
             return;
         }
         if (looksInDoubt == 0 && !failure.isDone()) {
             LOG.warn(
                     "Waiting up to {} s to confirm that this node's session has expired: {}",
-                    PATIENCE_MS / 1000,
+                    TIMEOUT_MS / 1000,
                     reason.getMessage());
         }
         looksInDoubt++;

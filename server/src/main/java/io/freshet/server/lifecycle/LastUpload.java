@@ -24,7 +24,7 @@ public final class LastUpload {
 
     public void await(StreamStorage streams, Lease lease, Clock clock) {
         try {
-            Departure.await("the last upload", timeout, streams.uploadNow(), () -> !lease.isHeld(), clock);
+            ControlledShutdown.await("the last upload", timeout, streams.uploadNow(), () -> !lease.isHeld(), clock);
         } catch (FreshetException e) {
             LOG.warn("The WAL was not fully uploaded before shutdown; the next start recovers it. {}", e.getMessage());
         }

@@ -5,15 +5,15 @@ import io.freshet.broker.admin.BrokerConfigs;
 import io.freshet.broker.admin.ControlApis;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.ApiVersionsHandler;
-import io.freshet.broker.api.Entrances;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AuthorizationChecks;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.SupportedFeatures;
+import io.freshet.broker.authentication.AuthenticationApis;
 import io.freshet.broker.authentication.ListenerSecurities;
-import io.freshet.broker.authentication.LoginApis;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.controller.ControllersHandler;
 import io.freshet.broker.controller.EnvelopeApi;
-import io.freshet.broker.controller.LeaderForward;
+import io.freshet.broker.controller.LeaderForwarder;
 import io.freshet.broker.controller.RaftApis;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.protocol.EnabledApis;
@@ -21,7 +21,7 @@ import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.KafkaServers;
 import io.freshet.protocol.Listener;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.StartGate;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
@@ -49,7 +49,7 @@ public final class ControllerListener implements AutoCloseable {
     }
 
     /** Binds the controller listeners of {@code config}; requests are turned away until {@link #serve}. */
-    public static ControllerListener bind(ServerConfig config, ListenerSecurities securities, Runtime runtime) {
+    public static ControllerListener bind(ServerConfig config, ListenerSecurities securities, NodeRuntime runtime) {
         List<Listener> listeners = config.quorum().listeners().stream()
                 .map(endpoint -> listener(endpoint, securities))
                 .toList();
@@ -76,17 +76,18 @@ public final class ControllerListener implements AutoCloseable {
     }
 
     /**
-     * From now on {@code node} answers those whom {@code rights} let in; what only the leader knows is asked of {@code leader}.
+     * Starts serving requests with {@code node} for callers that {@code permissions} allow. Requests that only the leader can handle are
+     * forwarded to {@code leader}.
      *
-     * @param configs this node's, with the dynamic ones that {@code node} knows
+     * @param configs this node's configuration, including the dynamic values known to {@code node}
      */
-    public void serve(QuorumNode node, BrokerConfigs configs, LeaderForward leader, Rights rights) {
-        ApiRouter router = new ApiRouter(rights, Entrances::ofController);
-        LoginApis.registerLogins(router);
-        ControlApis.registerForControllers(router, configs, node, rights);
+    public void serve(QuorumNode node, BrokerConfigs configs, LeaderForwarder leader, Permissions permissions) {
+        ApiRouter router = new ApiRouter(permissions, AuthorizationChecks::ofController);
+        AuthenticationApis.registerAuthentication(router);
+        ControlApis.registerForControllers(router, configs, node, permissions);
         new RaftApis(node).register(router);
-        new EnvelopeApi(new HeartbeatConnections(node)::answer).register(router);
-        router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, rights));
+        new EnvelopeApi(new HeartbeatConnections(node)::handle).register(router);
+        router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, permissions));
         router.register(
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsHandler(

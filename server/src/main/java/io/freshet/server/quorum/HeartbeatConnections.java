@@ -20,8 +20,8 @@ final class HeartbeatConnections {
         this.node = node;
     }
 
-    CompletableFuture<ByteBuffer> answer(KafkaRequest request, ByteBuffer command) {
-        return node.answerCommand(command, heartbeat -> {
+    CompletableFuture<ByteBuffer> handle(KafkaRequest request, ByteBuffer command) {
+        return node.handleCommand(command, heartbeat -> {
             String connectionId = request.connectionId();
             if (heartbeats.put(connectionId, heartbeat) == null) {
                 request.whenDisconnected(() -> onClosed(connectionId));

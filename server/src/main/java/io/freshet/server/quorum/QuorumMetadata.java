@@ -122,21 +122,21 @@ public record QuorumMetadata(MetadataNode node) implements StreamMetadata {
         if (node.keepsEverything()) {
             return StreamMetadata.super.unknownObjects(objectIds);
         }
-        List<Long> asked = List.copyOf(objectIds);
-        return node.controller().readObjectStates(asked).thenApply(states -> unknown(asked, states));
+        List<Long> requested = List.copyOf(objectIds);
+        return node.controller().readObjectStates(requested).thenApply(states -> unknown(requested, states));
     }
 
-    private static Set<Long> unknown(List<Long> asked, List<ObjectState> states) {
-        if (states.size() != asked.size()) {
+    private static Set<Long> unknown(List<Long> requested, List<ObjectState> states) {
+        if (states.size() != requested.size()) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
                     "The quorum leader returned the states of " + states.size() + " objects, but the request was for "
-                            + asked.size());
+                            + requested.size());
         }
         Set<Long> unknown = new HashSet<>();
-        for (int i = 0; i < asked.size(); i++) {
+        for (int i = 0; i < requested.size(); i++) {
             if (states.get(i) == ObjectState.UNKNOWN) {
-                unknown.add(asked.get(i));
+                unknown.add(requested.get(i));
             }
         }
         return unknown;

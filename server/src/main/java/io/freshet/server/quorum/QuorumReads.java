@@ -34,7 +34,7 @@ public record QuorumReads(MetadataNode node) implements StateSource {
             return node.manifests().segments(streamId, offset, limit);
         }
         List<Page> pages =
-                ask(List.of(new From(streamId, offset)), limit, limit).pages();
+                query(List.of(new From(streamId, offset)), limit, limit).pages();
         return pages.get(0).segments();
     }
 
@@ -48,7 +48,7 @@ public record QuorumReads(MetadataNode node) implements StateSource {
                         node.controller().readObjectStates(objectIds));
     }
 
-    private ManifestPages ask(List<From> from, int limitPerStream, int limit) {
+    private ManifestPages query(List<From> from, int limitPerStream, int limit) {
         return Waiting.on(
                 "the request for the manifests to the quorum leader",
                 TIMEOUT,

@@ -31,23 +31,23 @@ public record QuorumWals(Supplier<MetadataImage> image, Manifests manifests) imp
     }
 
     @Override
-    public Standing standing(int brokerId, long brokerEpoch) {
+    public Status status(int brokerId, long brokerEpoch) {
         BrokerRegistration present = image.get().cluster().broker(brokerId);
         if (present == null) {
-            return Standing.GONE;
+            return Status.GONE;
         }
         Optional<MemberState> session =
                 manifests.member(brokerId).filter(member -> member.brokerEpoch() == present.epoch());
         if (session.filter(MemberState::hasEnded).isPresent()) {
-            return Standing.LAPSED;
+            return Status.LAPSED;
         }
         if (present.epoch() > brokerEpoch) {
-            return present.fenced() ? Standing.REPLACED_FENCED : Standing.REPLACED_ALIVE;
+            return present.fenced() ? Status.REPLACED_FENCED : Status.REPLACED_ALIVE;
         }
         if (!present.fenced()) {
-            return Standing.ALIVE;
+            return Status.ALIVE;
         }
-        return session.isPresent() ? Standing.STARTING : Standing.FENCED;
+        return session.isPresent() ? Status.STARTING : Status.FENCED;
     }
 
     @Override

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * under the WAL's exclusive lock, which the owner's process holds as long as it lives. What was brought in is a sealed S3 WAL to everyone
  * else; the block WAL is empty then. A failure leaves the block WAL as it is, and is tried again.
  *
- * <p>One thread, {@code freshet-wal-bring-in}; {@link #look} may be called by any.
+ * <p>One thread, {@code freshet-wal-bring-in}; {@link #check} may be called by any.
  */
 public final class BlockTakeover implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockTakeover.class);
@@ -71,10 +71,10 @@ public final class BlockTakeover implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * What it works with.
+     * The dependencies of a takeover.
      *
      * @param nodeId this broker
-     * @param timeoutMs for bringing one WAL in: much less than slots that nobody knows are kept
+     * @param timeoutMs the timeout for importing one WAL; much shorter than the retention of unreferenced slots
      */
     public record Parts(
             int nodeId,
@@ -87,13 +87,13 @@ public final class BlockTakeover implements AutoCloseable {
             S3WalServices services) {}
 
     /** Waits until a moment for all that is asked of it. */
-    private record Patience(Clock clock, long deadlineNs) {
-        <T> T on(CompletableFuture<T> answer) {
+    private record Deadline(Clock clock, long deadlineNs) {
+        <T> T on(CompletableFuture<T> response) {
             return Waiting.on(
                     "the upload of a block WAL to the object store, which may take an eighth of "
                             + FreshetKeys.STORAGE_ORPHAN_GRACE_MS + " in total,",
                     Duration.ofNanos(Math.max(0, deadlineNs - clock.nanoTime())),
-                    answer);
+                    response);
         }
     }
 
@@ -107,17 +107,17 @@ public final class BlockTakeover implements AutoCloseable {
         }
     }
 
-    /** @param paths where the block WAL of a broker lies */
+    /** @param paths the path of each broker's block WAL */
     public BlockTakeover(Parts parts, IntFunction<Path> paths) {
         this.parts = parts;
         this.paths = paths;
-        this.timer = parts.services.scheduler().scheduleRepeatedly(PERIOD_MS, this::look);
+        this.timer = parts.services.scheduler().scheduleRepeatedly(PERIOD_MS, this::check);
     }
 
     /** Looks for brokers whose session is over; does not block. */
-    void look() {
+    void check() {
         if (!isClosed && anyDead() && isBusy.compareAndSet(false, true)) {
-            executor.execute(this::lookNow);
+            executor.execute(this::checkNow);
         }
     }
 
@@ -132,7 +132,7 @@ public final class BlockTakeover implements AutoCloseable {
                 && member.lanes().mayHoldBlock();
     }
 
-    private void lookNow() {
+    private void checkNow() {
         try {
             takeOverDue();
         } finally {
@@ -207,7 +207,7 @@ public final class BlockTakeover implements AutoCloseable {
                 parts.registry,
                 parts.format,
                 parts.services,
-                new Patience(
+                new Deadline(
                         parts.services.clock(),
                         parts.services.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(parts.timeoutMs))::on);
         BlockDevice device = ownDevice(member, path);
@@ -237,7 +237,7 @@ public final class BlockTakeover implements AutoCloseable {
         Known known = last.blockWal();
         BlockWalVerdict verdict;
         try {
-            verdict = BlockWalCheck.judge(
+            verdict = BlockWalCheck.evaluate(
                     new Owner(member.brokerId(), parts.metadata.clusterId()),
                     known,
                     BlockWalDevice.inspect(device, known.mark()),

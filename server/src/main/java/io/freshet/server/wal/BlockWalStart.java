@@ -12,8 +12,8 @@ import io.freshet.common.stream.BlockWalMark;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.WalLanes;
-import io.freshet.server.lifecycle.Early;
-import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.lifecycle.BackgroundOpen;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.wal.block.BlockDevice;
 import io.freshet.wal.block.BlockWalCheck;
 import io.freshet.wal.block.BlockWalCheck.Known;
@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The block WAL's way through a start. Its device is opened early, beside other parts, but nothing is written to it until the quorum has
- * said which WAL this broker used last ({@link #claim}). Used by the starting thread.
+ * Manages the block WAL during startup. Its device is opened early, in parallel with other components, but is not written until the quorum
+ * has reported which WAL this broker used last ({@link #claim}). Used by the startup thread.
  */
 public final class BlockWalStart implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockWalStart.class);
@@ -43,19 +43,19 @@ public final class BlockWalStart implements AutoCloseable {
     private static final Duration TAKEN_PAUSE = Duration.ofSeconds(1);
 
     private final ServerConfig config;
-    private final Runtime runtime;
+    private final NodeRuntime runtime;
     private final WalDevices devices;
     private final Path path;
     private final boolean runsBlock;
 
     /** Whether the file was not there and this start makes it before it hears of the quorum, since the node is new. */
-    private final boolean isMadeEarly;
+    private final boolean isCreatedEarly;
 
-    private final @Nullable Early<BlockDevice> early;
+    private final @Nullable BackgroundOpen<BlockDevice> early;
     private @Nullable BlockDevice device;
     private WalSettings fitted;
 
-    public BlockWalStart(ServerConfig config, Runtime runtime, WalDevices devices) {
+    public BlockWalStart(ServerConfig config, NodeRuntime runtime, WalDevices devices) {
         this.config = config;
         this.runtime = runtime;
         this.devices = devices;
@@ -63,18 +63,20 @@ public final class BlockWalStart implements AutoCloseable {
         this.runsBlock = config.wal().runs(WalKeys.BLOCK);
         this.fitted = config.wal();
         boolean isThere = Files.exists(path);
-        this.isMadeEarly = !isThere && runsBlock && !MetadataFormat.isFormatted(config.metadataDirectory());
-        this.early = isThere || isMadeEarly
-                ? Early.start("freshet-start-wal", () -> isMadeEarly ? make() : patiently(() -> devices.reopen(path)))
+        this.isCreatedEarly = !isThere && runsBlock && !MetadataFormat.isFormatted(config.metadataDirectory());
+        this.early = isThere || isCreatedEarly
+                ? BackgroundOpen.start(
+                        "freshet-start-wal", () -> isCreatedEarly ? create() : withRetries(() -> devices.reopen(path)))
                 : null;
     }
 
     /**
-     * Compares the WAL that is there with the one that the quorum knows, and makes it this start's. Returns what the registration must
-     * tell of the lanes.
+     * Compares the existing WAL with the one known to the quorum, and claims it for this run. Returns the lanes to report in the
+     * registration.
      *
      * @param metadata has caught up with all earlier registrations
-     * @throws FreshetException INVALID, with the way out, if records may be missing, or the WAL is not this broker's. Nothing was written then
+     * @throws FreshetException INVALID, with a remedy, if records may be missing or the WAL is not this broker's. Nothing is written in
+     *     that case
      */
     public WalLanes claim(MetadataNode metadata) {
         LastStart last = new LastStart(metadata, config.nodeId());
@@ -82,12 +84,12 @@ public final class BlockWalStart implements AutoCloseable {
         BlockDevice present = early == null ? null : early.take();
         device = present;
         FoundBlockWal found = present == null ? FoundBlockWal.NOTHING : BlockWalDevice.inspect(present, known.mark());
-        Set<String> givenUp = config.wal().givenUp();
+        Set<String> discarded = config.wal().discarded();
         Owner owner = new Owner(config.nodeId(), metadata.clusterId());
-        BlockWalVerdict verdict = BlockWalCheck.judge(owner, known, found, givenUp);
-        if (verdict.isRefusal()) {
+        BlockWalVerdict verdict = BlockWalCheck.evaluate(owner, known, found, discarded);
+        if (verdict.isRejection()) {
             discard();
-            throw new BlockWalRefusal(path, last, known, found).of(verdict);
+            throw new BlockWalRejection(path, last, known, found).of(verdict);
         }
         boolean mayHoldRecords = verdict == BlockWalVerdict.CONTINUE
                 && found.mark() != null
@@ -100,7 +102,7 @@ public final class BlockWalStart implements AutoCloseable {
                     : present.sizeBytes();
             fitted = config.wal().beside(blockWalBytes, config.tailCacheBytes(), opensS3);
         }
-        if (known.mayHoldRecords() && givenUp.contains(known.word())) {
+        if (known.mayHoldRecords() && discarded.contains(known.word())) {
             LOG.warn(
                     "Discarding the records of block WAL {} as requested by {}, except those that {} "
                             + "still contains. Affected partitions: {}",
@@ -136,7 +138,7 @@ public final class BlockWalStart implements AutoCloseable {
     /** Leaves things as they were found. */
     private void discard() {
         close();
-        if (isMadeEarly) {
+        if (isCreatedEarly) {
             try {
                 Files.deleteIfExists(path);
             } catch (IOException e) {
@@ -153,18 +155,18 @@ public final class BlockWalStart implements AutoCloseable {
             return present;
         }
         close();
-        BlockDevice made = make();
-        device = made;
-        return made;
+        BlockDevice created = create();
+        device = created;
+        return created;
     }
 
-    private BlockDevice make() {
-        makeDirectory(path.toAbsolutePath().getParent());
-        return patiently(() -> devices.open(path, config.wal().blockCapacityBytes()));
+    private BlockDevice create() {
+        createDirectory(path.toAbsolutePath().getParent());
+        return withRetries(() -> devices.open(path, config.wal().blockCapacityBytes()));
     }
 
     /** Another broker may be about to take it over. */
-    private BlockDevice patiently(Supplier<BlockDevice> opening) {
+    private BlockDevice withRetries(Supplier<BlockDevice> opening) {
         int tries = config.walPathOf(config.nodeId()).isPresent() ? TAKEN_TRIES : 1;
         for (int i = 1; ; i++) {
             try {
@@ -207,7 +209,7 @@ public final class BlockWalStart implements AutoCloseable {
         }
     }
 
-    private static void makeDirectory(@Nullable Path directory) {
+    private static void createDirectory(@Nullable Path directory) {
         try {
             if (directory != null) {
                 Files.createDirectories(directory);

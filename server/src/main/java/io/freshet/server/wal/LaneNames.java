@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which lanes a registration names. By them the quorum tells whether records of a topic may lie where only this broker can read them: in
- * the lane that the topic names, or in the first if it names none of these.
+ * The lanes listed in a registration. The quorum uses them to determine whether a topic's records may be stored where only this broker can
+ * read them. A topic uses its configured lane, or the first one if it specifies none of these.
  */
 public final class LaneNames {
     private LaneNames() {}
@@ -35,7 +35,8 @@ public final class LaneNames {
         if (!names.contains(WalKeys.BLOCK)) {
             names.add(WalKeys.BLOCK);
         }
-        // Records were written by the settings of that time: by today's, those of any topic may lie in the block lane.
+        // Records were written under the earlier settings, so under the current ones any topic may have records in the
+        // block WAL.
         boolean isAsBefore = last.isPresent() && last.get().names().equals(names);
         return isAsBefore ? names : List.of(WalKeys.BLOCK);
     }

@@ -28,7 +28,7 @@ public record LastStart(MetadataNode metadata, int brokerId) {
         return metadata.manifests().member(brokerId);
     }
 
-    /** Where records of it may lie that no object holds; empty if nothing was kept. */
+    /** The lanes that may contain records of that run that are not in any object; empty if nothing was kept. */
     public Optional<WalLanes> lanes() {
         return member().map(MemberState::lanes);
     }

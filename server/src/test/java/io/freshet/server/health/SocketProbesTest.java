@@ -39,7 +39,7 @@ class SocketProbesTest {
     }
 
     @Test
-    void otherFailuresAreNotRefusals() throws IOException {
+    void otherFailuresAreNotRejections() throws IOException {
         try (ServerSocket listener = listen()) {
             SocketProbes probes = new SocketProbes("INTERNAL");
             assertThat(probes.of(broker()).connect().join()).isEqualTo(Result.UNKNOWN);

@@ -9,7 +9,7 @@ import io.freshet.broker.membership.MembershipConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class EndOfServiceTest {
-    private static final HeartbeatAnswer SERVING = new HeartbeatAnswer(false, false, false, 3_600_000);
-    private static final HeartbeatAnswer OVER = new HeartbeatAnswer(true, false, true, 3_600_000);
+    private static final HeartbeatResponse SERVING = new HeartbeatResponse(false, false, false, 3_600_000);
+    private static final HeartbeatResponse OVER = new HeartbeatResponse(true, false, true, 3_600_000);
     private static final FreshetException TAKEN = new FreshetException(ErrorKind.FENCED, "the WAL was taken");
 
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final List<CompletableFuture<HeartbeatAnswer>> answers = new ArrayList<>();
+    private final List<CompletableFuture<HeartbeatResponse>> responses = new ArrayList<>();
     private final List<String> announced = new ArrayList<>();
     private final EndOfService end = new EndOfService(announced::add);
     private Optional<FreshetException> laneFailure = Optional.empty();
@@ -32,8 +32,8 @@ class EndOfServiceTest {
         Membership membership = new Membership(
                 new MembershipConfig(1, 500, 1000),
                 heartbeat -> {
-                    answers.add(new CompletableFuture<>());
-                    return answers.get(answers.size() - 1);
+                    responses.add(new CompletableFuture<>());
+                    return responses.get(responses.size() - 1);
                 },
                 () -> 0,
                 Clock.system(),
@@ -45,14 +45,14 @@ class EndOfServiceTest {
         end.watchWal(() -> laneFailure, scheduler);
     }
 
-    private void answer(HeartbeatAnswer answer) {
-        answers.get(answers.size() - 1).complete(answer);
+    private void respond(HeartbeatResponse response) {
+        responses.get(responses.size() - 1).complete(response);
     }
 
     @Test
     void rejoinsWhenItsSessionIsOverBeforeItServed() {
         start();
-        answer(OVER);
+        respond(OVER);
         assertThat(end.failure()).isCompleted();
         assertThat(end.mayRejoin()).isTrue();
     }
@@ -60,9 +60,9 @@ class EndOfServiceTest {
     @Test
     void rejoinsWhenItsSessionIsOver() {
         start();
-        answer(SERVING);
+        respond(SERVING);
         scheduler.advance(500);
-        answer(OVER);
+        respond(OVER);
         assertThat(end.failure()).isCompleted();
         assertThat(end.mayRejoin()).isTrue();
         assertThat(announced).hasSize(1);
@@ -80,7 +80,7 @@ class EndOfServiceTest {
     @Test
     void endsWhenItsWalIsTakenThoughItsSessionGoesOn() {
         start();
-        answer(SERVING);
+        respond(SERVING);
         laneFailure = Optional.of(TAKEN);
         scheduler.advance(10_000);
         assertThat(end.failure()).isNotDone();
@@ -92,11 +92,11 @@ class EndOfServiceTest {
     @Test
     void rejoinsWhenItsWalIsTakenBeforeItHearsThatItsSessionIsOver() {
         start();
-        answer(SERVING);
+        respond(SERVING);
         laneFailure = Optional.of(TAKEN);
         scheduler.advance(500);
         assertThat(end.failure()).isNotDone();
-        answer(OVER);
+        respond(OVER);
         scheduler.advance(500);
         assertThat(end.failure()).isCompleted();
         assertThat(end.mayRejoin()).isTrue();
@@ -106,10 +106,11 @@ class EndOfServiceTest {
     @Test
     void endsWhenItsWalIsTakenBeforeItHearsThatAnotherProcessHasItsId() {
         start();
-        answer(SERVING);
+        respond(SERVING);
         laneFailure = Optional.of(TAKEN);
         scheduler.advance(500);
-        answers.get(answers.size() - 1)
+        responses
+                .get(responses.size() - 1)
                 .completeExceptionally(new FreshetException(ErrorKind.FENCED, "a newer process has registered"));
         scheduler.advance(500);
         assertThat(end.failure()).isCompleted();
@@ -119,9 +120,10 @@ class EndOfServiceTest {
     @Test
     void endsWhenAnotherProcessHasItsId() {
         start();
-        answer(SERVING);
+        respond(SERVING);
         scheduler.advance(500);
-        answers.get(answers.size() - 1)
+        responses
+                .get(responses.size() - 1)
                 .completeExceptionally(new FreshetException(ErrorKind.FENCED, "a newer process has registered"));
         assertThat(end.failure()).isCompleted();
         assertThat(end.mayRejoin()).isFalse();

@@ -33,7 +33,7 @@ final class BlockArena {
 
     /**
      * @param growth allocates slabs
-     * @param whenGrown told, on {@code growth}, that memory has come or will not come
+     * @param whenGrown called on {@code growth} when a slab allocation has succeeded or failed
      */
     BlockArena(long capacityBytes, Executor growth, Runnable whenGrown) {
         this.growth = growth;
@@ -42,7 +42,7 @@ final class BlockArena {
         maxSlabs = (int) Math.max(1, capacityBytes / slabBytes);
     }
 
-    /** Greatest extent that can ever be allocated. */
+    /** The maximum size of an extent that can ever be allocated. */
     synchronized int maxExtentBytes() {
         return maxSlabs == 0 ? 0 : slabBytes;
     }
@@ -63,7 +63,7 @@ final class BlockArena {
         return Math.toIntExact((bytes + PAGE_BYTES - 1) / PAGE_BYTES);
     }
 
-    /** Memory for {@code sizeBytes} in one piece; null if there is none now. */
+    /** Allocates {@code sizeBytes} of contiguous memory; null if it is not currently available. */
     @Nullable
     Extent tryAllocate(int sizeBytes) {
         Extent found = find(sizeBytes);
@@ -78,7 +78,7 @@ final class BlockArena {
         return found;
     }
 
-    /** Whether more memory is on its way, so that nothing need be given up for it. */
+    /** Whether a slab allocation is in progress, which makes eviction unnecessary. */
     synchronized boolean isGrowing() {
         return isGrowing;
     }
@@ -141,7 +141,7 @@ final class BlockArena {
         slab.free += freed;
     }
 
-    /** One run of pages, held by whoever fills it. */
+    /** A contiguous run of pages, owned by the caller that fills it. */
     final class Extent {
         private final Slab slab;
         private final int firstPage;
@@ -174,7 +174,7 @@ final class BlockArena {
         }
     }
 
-    /** One piece of memory and its pages' reference counts. */
+    /** A contiguous memory region and the reference counts of its pages. */
     private static final class Slab {
         private final ByteBuffer memory;
         private final int[] references;

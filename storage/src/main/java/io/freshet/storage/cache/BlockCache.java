@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verified blocks of objects, shared by all readers of a broker. One request at most is under way for a block; neighbours
- * are read by one ranged request. Memory is bounded by {@link BlockCacheConfig#capacityBytes()}; a block larger than the
- * arena's slabs lives on the heap for as long as it is read, one at a time. Loads that find no memory wait, first come
- * first served, until readers release blocks. Safe for use by many threads; no call blocks.
+ * Verified blocks of objects, shared by all readers of a broker. At most one request per block is in flight; adjacent blocks are read by
+ * one ranged request. Memory is bounded by {@link BlockCacheConfig#capacityBytes()}; a block larger than the arena's slabs lives on the
+ * heap for as long as it is read, one at a time. Loads that find no memory wait, first come first served, until readers release blocks.
+ * Thread-safe; no call blocks.
  *
  * <p>Every block handed out carries a reference that the receiver must release.
  */
@@ -30,7 +30,7 @@ public final class BlockCache implements AutoCloseable {
     private final CachedBlocks blocks;
     private final BlockLoader loader;
     private final BlockRuns runs;
-    private final ConcurrentHashMap<BlockKey, Flight> flights = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<BlockKey, InFlightLoad> flights = new ConcurrentHashMap<>();
     private final Counter hits;
     private final Counter misses;
     private volatile boolean isClosed;
@@ -56,7 +56,7 @@ public final class BlockCache implements AutoCloseable {
         source = new BlockSource(store, disk, registry);
         arena = new BlockArena(config.capacityBytes(), growth, this::memoryHasCome);
         blocks = new CachedBlocks(config, source, registry);
-        loader = new BlockLoader(config, arena, blocks, source, new Landing());
+        loader = new BlockLoader(config, arena, blocks, source, new LoadListener());
         runs = new BlockRuns(() -> Math.min(config.maxLoadBytes(), arena.maxExtentBytes()), this::claim);
         hits = registry.counter("freshet.blockcache.hits", "tier", "memory");
         misses = registry.counter("freshet.blockcache.misses");
@@ -113,9 +113,9 @@ public final class BlockCache implements AutoCloseable {
                 return CompletableFuture.failedFuture(closed());
             }
             isFirstTry = false;
-            Flight mine = new Flight(key);
+            InFlightLoad mine = new InFlightLoad(key);
             CompletableFuture<CachedBlock> waiter = mine.join(false);
-            Flight other = flights.putIfAbsent(key, mine);
+            InFlightLoad other = flights.putIfAbsent(key, mine);
             if (other != null) {
                 waiter = other.join(false);
             } else if (!landIfPresent(mine)) {
@@ -128,7 +128,7 @@ public final class BlockCache implements AutoCloseable {
         }
     }
 
-    /** The block if it is in memory or on its way there; null if it would have to be requested, or waits for memory. */
+    /** Returns the block if it is in memory or being loaded; null if it has not been requested or is waiting for memory. */
     public @Nullable CompletableFuture<CachedBlock> acquireIfNear(ObjectIndex index, int block) {
         BlockKey key = key(index, block);
         CachedBlock found = blocks.find(key);
@@ -136,13 +136,13 @@ public final class BlockCache implements AutoCloseable {
             hits.increment();
             return CompletableFuture.completedFuture(found);
         }
-        Flight flight = flights.get(key);
+        InFlightLoad flight = flights.get(key);
         return flight == null ? null : flight.join(true);
     }
 
     /**
-     * Reads blocks {@code fromBlock} to {@code endBlock}, exclusive, ahead as far as they are missing and budgets allow.
-     * Returns the number after the last block that is in memory or on its way.
+     * Prefetches the missing blocks from {@code fromBlock} to {@code endBlock}, exclusive, as far as the budgets allow. Returns the index
+     * after the last block that is in memory or being loaded.
      */
     public int prefetch(ObjectIndex index, int fromBlock, int endBlock) {
         return prefetch(index, fromBlock, endBlock, entry -> false);
@@ -160,7 +160,7 @@ public final class BlockCache implements AutoCloseable {
             if (!loader.hasReadAheadBudget(index.blocks().get(next).sizeBytes())) {
                 return next;
             }
-            Flight mine = new Flight(key);
+            InFlightLoad mine = new InFlightLoad(key);
             if (flights.putIfAbsent(key, mine) != null || landIfPresent(mine)) {
                 next++;
                 continue;
@@ -185,7 +185,7 @@ public final class BlockCache implements AutoCloseable {
     }
 
     /** After a flight was registered: whether a former one has brought the block in the meantime. */
-    private boolean landIfPresent(Flight flight) {
+    private boolean landIfPresent(InFlightLoad flight) {
         CachedBlock present = blocks.find(flight.key);
         if (present == null) {
             return false;
@@ -197,8 +197,8 @@ public final class BlockCache implements AutoCloseable {
     }
 
     /** Registers the load of a block that can share a request with {@code first}; null if the block needs none or another source. */
-    private @Nullable Flight claim(Flight first, ObjectIndex index, int block) {
-        Flight flight = new Flight(key(index, block));
+    private @Nullable InFlightLoad claim(InFlightLoad first, ObjectIndex index, int block) {
+        InFlightLoad flight = new InFlightLoad(key(index, block));
         boolean isClaimed = source.isSame(first.key, flight.key)
                 && !blocks.contains(flight.key)
                 && flights.putIfAbsent(flight.key, flight) == null
@@ -206,22 +206,22 @@ public final class BlockCache implements AutoCloseable {
         return isClaimed ? flight : null;
     }
 
-    /** Ends flights; a block is in memory before its flight is forgotten, so that nobody requests it again. */
-    private final class Landing implements BlockLoader.Events {
+    /** Completes in-flight loads. A block is cached before its load is removed, so that it is not requested again. */
+    private final class LoadListener implements BlockLoader.Events {
         @Override
-        public void landed(Flight flight, CachedBlock block) {
+        public void landed(InFlightLoad flight, CachedBlock block) {
             flights.remove(flight.key, flight);
             flight.land(block);
         }
 
         @Override
-        public void failed(Flight flight, FreshetException failure) {
+        public void failed(InFlightLoad flight, FreshetException failure) {
             flights.remove(flight.key, flight);
             flight.fail(failure);
         }
 
         @Override
-        public boolean gaveUp(Flight flight) {
+        public boolean abandoned(InFlightLoad flight) {
             boolean isOver = flight.closeIfUnwaited();
             if (isOver) {
                 flights.remove(flight.key, flight);

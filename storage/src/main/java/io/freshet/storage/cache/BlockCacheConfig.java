@@ -7,10 +7,10 @@ import io.freshet.common.FreshetException;
 /**
  * Sizes of the block cache.
  *
- * @param capacityBytes all memory outside the heap: cached, read ahead, in flight, and evicted but still being read
+ * @param capacityBytes all off-heap memory: cached, read ahead, in flight, and evicted but still being read
  * @param readAheadBytes the part of it that holds the most recently loaded blocks, read ahead or not, however rarely used
  * @param inFlightBytes bytes that may be requested from the object store at one time
- * @param maxLoadBytes greatest range read by one request, unless a single block is larger
+ * @param maxLoadBytes maximum range read by one request, unless a single block is larger
  */
 public record BlockCacheConfig(long capacityBytes, long readAheadBytes, long inFlightBytes, int maxLoadBytes) {
     public BlockCacheConfig {

@@ -12,7 +12,7 @@ import java.util.List;
  * @param firstBlock number of the first block
  * @param flights one per block, in order
  */
-record BlockLoad(ObjectIndex index, int firstBlock, List<Flight> flights) {
+record BlockLoad(ObjectIndex index, int firstBlock, List<InFlightLoad> flights) {
     int size() {
         return flights.size();
     }
@@ -25,7 +25,7 @@ record BlockLoad(ObjectIndex index, int firstBlock, List<Flight> flights) {
         return entry(0).position();
     }
 
-    /** Bytes of all blocks; fits an int because runs are cut at the greatest load. */
+    /** The total size of the blocks. It fits in an int because runs are limited to the maximum load size. */
     int sizeBytes() {
         return (int) (entry(size() - 1).endPosition() - position());
     }

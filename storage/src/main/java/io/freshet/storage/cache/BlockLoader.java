@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests ranges of blocks into arena memory within the in-flight budget, verifies them, and hands each to its flight. A
- * block that does not verify is requested once more by itself. The budget and the queue of loads that wait for budget or
- * memory are guarded by this object's lock, never held over I/O or callbacks.
+ * Loads ranges of blocks into arena memory within the in-flight budget, verifies them, and completes the in-flight load of each. A block
+ * that fails verification is retried once in a separate request. The budget and the queue of loads that wait for budget or memory are
+ * guarded by this object's lock, never held over I/O or callbacks.
  */
 final class BlockLoader {
     private static final int MIN_ALIGNED_BYTES = 256 << 10;
@@ -45,8 +45,8 @@ final class BlockLoader {
     }
 
     /**
-     * Starts the load. If there is no budget or memory now, the blocks that somebody waits for wait one by one, and the
-     * others are given up; false if that happened to a load without demand.
+     * Starts the load. If no budget or memory is available, blocks that have waiters are queued individually and the others are abandoned.
+     * Returns false if this happens to a load that is not on demand.
      */
     boolean load(BlockLoad load, boolean isDemand) {
         Memory memory = memoryFor(load, isDemand);
@@ -55,7 +55,7 @@ final class BlockLoader {
             return true;
         }
         for (int i = 0; i < load.size(); i++) {
-            if (!events.gaveUp(load.flights().get(i))) {
+            if (!events.abandoned(load.flights().get(i))) {
                 await(load.part(i, i + 1));
             }
         }
@@ -123,7 +123,7 @@ final class BlockLoader {
         }
         int padding = padding(load);
         BlockArena.Extent extent = arena.tryAllocate(padding + bytes);
-        // Room in one piece for several blocks is not worth emptying the cache: the first one alone will find room.
+        // Contiguous space for several blocks is not worth emptying the cache; the first block alone will fit.
         int tries = isDemand && load.size() == 1 ? Integer.MAX_VALUE : 2;
         while (extent == null && !arena.isGrowing() && tries-- > 0 && blocks.evict(bytes, isDemand)) {
             extent = arena.tryAllocate(padding + bytes);
@@ -149,7 +149,7 @@ final class BlockLoader {
     }
 
     private void start(BlockLoad load, Memory memory, boolean isDemand) {
-        load.flights().forEach(Flight::start);
+        load.flights().forEach(InFlightLoad::start);
         source.read(load, memory.target()).whenComplete((done, error) -> {
             if (error == null) {
                 publish(load, memory);
@@ -181,7 +181,7 @@ final class BlockLoader {
 
     private void publish(BlockLoad load, int i, CachedBlock block, boolean isPooled) {
         BlockEntry entry = load.entry(i);
-        Flight flight = load.flights().get(i);
+        InFlightLoad flight = load.flights().get(i);
         BlockHeader.verify(load.index().objectId(), load.firstBlock() + i, entry, block.view());
         if (isPooled) {
             blocks.stage(flight.key, block);
@@ -200,7 +200,7 @@ final class BlockLoader {
         }
     }
 
-    /** Reads one block again into its own memory: a truncated or damaged answer may be the network's doing. */
+    /** Reads a block again into its own memory, because the network may have truncated or corrupted the response. */
     private void retry(BlockLoad load, int i, CachedBlock ownedBlock, boolean isPooled) {
         BlockLoad single = load.part(i, i + 1);
         source.read(single, ownedBlock.view()).whenComplete((done, error) -> {
@@ -249,12 +249,12 @@ final class BlockLoader {
 
     /** What becomes of a load's flights; called without any lock held. */
     interface Events {
-        void landed(Flight flight, CachedBlock block);
+        void landed(InFlightLoad flight, CachedBlock block);
 
-        void failed(Flight flight, FreshetException failure);
+        void failed(InFlightLoad flight, FreshetException failure);
 
-        /** Ends the flight if nobody waits for it; false if somebody does. */
-        boolean gaveUp(Flight flight);
+        /** Ends the load if it has no waiters; otherwise returns false. */
+        boolean abandoned(InFlightLoad flight);
     }
 
     /** Where one request's bytes go. */

@@ -20,7 +20,7 @@ final class BlockRuns {
     interface Claims {
         /** Registers the load of {@code block}; null if it cannot be part of the request for {@code first}. */
         @Nullable
-        Flight claim(Flight first, ObjectIndex index, int block);
+        InFlightLoad claim(InFlightLoad first, ObjectIndex index, int block);
     }
 
     BlockRuns(IntSupplier maxLoadBytes, Claims claims) {
@@ -33,7 +33,8 @@ final class BlockRuns {
      * the blocks that are needed soon. Up to a third of it may be gaps between them. It ends at the maximum size and at
      * any block that is cached or in flight.
      */
-    BlockLoad around(ObjectIndex index, int block, int endBlock, Flight first, Predicate<BlockEntry> isNeededSoon) {
+    BlockLoad around(
+            ObjectIndex index, int block, int endBlock, InFlightLoad first, Predicate<BlockEntry> isNeededSoon) {
         Run run = new Run(index, block, first, maxLoadBytes.getAsInt());
         if (run.extend(1, endBlock - block - 1)) {
             run.extendWhileNeeded(1, isNeededSoon);
@@ -45,14 +46,14 @@ final class BlockRuns {
     /** A range of blocks that grows. A direction is 1 or -1. */
     private final class Run {
         private final ObjectIndex index;
-        private final Flight first;
+        private final InFlightLoad first;
         private final long maxBytes;
-        private final ArrayDeque<Flight> flights = new ArrayDeque<>();
+        private final ArrayDeque<InFlightLoad> flights = new ArrayDeque<>();
         private int start;
         private long roomBytes;
         private long unneededBytes;
 
-        Run(ObjectIndex index, int block, Flight first, long maxBytes) {
+        Run(ObjectIndex index, int block, InFlightLoad first, long maxBytes) {
             this.index = index;
             this.first = first;
             this.maxBytes = maxBytes;
@@ -70,7 +71,7 @@ final class BlockRuns {
             for (int i = 0; i < count; i++) {
                 int block = next(direction);
                 int sizeBytes = index.blocks().get(block).sizeBytes();
-                Flight flight = sizeBytes > roomBytes ? null : claims.claim(first, index, block);
+                InFlightLoad flight = sizeBytes > roomBytes ? null : claims.claim(first, index, block);
                 if (flight == null) {
                     return false;
                 }

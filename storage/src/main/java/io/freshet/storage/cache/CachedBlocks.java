@@ -14,10 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks in memory: those worth keeping (admission and eviction by Caffeine's W-TinyLFU, weighed in bytes, from their
- * first use on), and the most recently loaded ones, oldest dropped first. The second kind is there for blocks read ahead,
- * and for readers that take a block in several reads: admission by frequency would refuse them a place. A block may be in
- * both. Safe for use by many threads; the staged blocks are guarded by their own lock.
+ * The blocks in memory: those worth keeping (admission and eviction by Caffeine's W-TinyLFU, weighed in bytes, from their first use on),
+ * and the most recently loaded ones, oldest dropped first. The second group serves prefetched blocks and readers that consume a block in
+ * several reads, which frequency-based admission would reject. A block may be in both. Thread-safe; the staged blocks are guarded by their
+ * own lock.
  */
 final class CachedBlocks {
     private final Cache<BlockKey, CachedBlock> cache;

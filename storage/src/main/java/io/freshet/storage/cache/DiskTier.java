@@ -18,11 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blocks that were loaded once, kept on a local disk for when they have left memory: a ring in one file, oldest overwritten
- * first, with its index in memory only. It begins empty and may lose or damage anything: whoever takes a block verifies it.
- * The first I/O error switches the tier off until the next start. No call blocks: blocks are written behind by one thread,
- * and dropped when too many wait. The ring is guarded by this object's lock, never held over I/O; the index may be read by
- * any thread.
+ * A local disk cache for loaded blocks, used after their eviction from memory: a ring in one file, oldest overwritten first, with its index
+ * in memory only. It starts empty and may lose or corrupt any block, so readers must verify them. The first I/O error switches the tier off
+ * until the next start. No call blocks: blocks are written behind by one thread, and dropped when too many wait. The ring is guarded by
+ * this object's lock, never held over I/O; the index may be read by any thread.
  */
 public final class DiskTier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskTier.class);
@@ -54,7 +53,7 @@ public final class DiskTier implements AutoCloseable {
      * @param ownedFile closed with this tier; bytes beyond {@code capacityBytes} are never touched
      * @param maxQueuedBytes memory of blocks that wait to be written; further ones are dropped
      * @param writer one thread
-     * @param readers bounded; a read that they refuse counts as a miss
+     * @param readers a bounded executor; a rejected read counts as a miss
      */
     public DiskTier(
             TierFile ownedFile,
@@ -90,8 +89,8 @@ public final class DiskTier implements AutoCloseable {
         return index.containsKey(key);
     }
 
-    boolean holdsAll(List<Flight> flights) {
-        for (Flight flight : flights) {
+    boolean holdsAll(List<InFlightLoad> flights) {
+        for (InFlightLoad flight : flights) {
             if (!index.containsKey(flight.key)) {
                 return false;
             }
@@ -177,7 +176,7 @@ public final class DiskTier implements AutoCloseable {
      * Fills {@code target} with the blocks of {@code flights}, one behind the other; false if one of them is not here (any
      * more), then {@code target} holds anything. What comes may be damaged.
      */
-    CompletableFuture<Boolean> read(List<Flight> flights, ByteBuffer target) {
+    CompletableFuture<Boolean> read(List<InFlightLoad> flights, ByteBuffer target) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         try {
             readers.execute(() -> result.complete(readAll(flights, target)));
@@ -187,9 +186,9 @@ public final class DiskTier implements AutoCloseable {
         return result;
     }
 
-    private boolean readAll(List<Flight> flights, ByteBuffer target) {
+    private boolean readAll(List<InFlightLoad> flights, ByteBuffer target) {
         int at = target.position();
-        for (Flight flight : flights) {
+        for (InFlightLoad flight : flights) {
             Slot slot = index.get(flight.key);
             if (slot == null
                     || slot.sizeBytes() > target.limit() - at

@@ -93,7 +93,7 @@ public final class IndexCache {
         return opened;
     }
 
-    /** Begins to open an object that nobody waits for, unless too many are being opened. Returns its index if that is in memory. */
+    /** Starts opening an object ahead of demand, unless too many are being opened. Returns its index if that is in memory. */
     public @Nullable ObjectIndex openAhead(long objectId) {
         if (!isBusy()) {
             open(objectId);

@@ -26,9 +26,9 @@ public final class LocalTierFile implements TierFile {
     /** Makes or empties {@code path}. Fails with UNAVAILABLE if it cannot be used, or another process uses it. Blocking. */
     public static LocalTierFile open(Path path) {
         try {
-            Path folder = path.toAbsolutePath().getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
+            Path directory = path.toAbsolutePath().getParent();
+            if (directory != null) {
+                Files.createDirectories(directory);
             }
             return new LocalTierFile(path, emptied(path));
         } catch (IOException | OverlappingFileLockException | UnsupportedOperationException e) {

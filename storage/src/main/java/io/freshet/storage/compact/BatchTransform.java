@@ -5,8 +5,8 @@ import io.freshet.storage.SegmentCheckpoint;
 import java.nio.ByteBuffer;
 
 /**
- * What becomes of the record batches of segments on their way into a new object. Called by one thread at a time, for whole
- * blocks in offset order. An instance belongs to one rewriting of a stream and may keep state from one call to the next.
+ * Transforms the record batches of segments as they are copied into a new object. Called by one thread at a time, for whole blocks in
+ * offset order. An instance belongs to one rewrite of a stream and may keep state from one call to the next.
  */
 public interface BatchTransform {
     /** All batches stay as they are. */
@@ -33,7 +33,10 @@ public interface BatchTransform {
      */
     ByteBuffer apply(ByteBuffer batches);
 
-    /** The trailer's checkpoint of a new segment, whose batches have all been given; {@code merged} is what its inputs said. */
+    /**
+     * Returns the trailer checkpoint of a new segment after all its batches have been processed. {@code merged} is the merged checkpoint of
+     * its inputs.
+     */
     SegmentCheckpoint checkpoint(SegmentCheckpoint merged);
 
     /** Whether the bytes may differ from the inputs'. */

@@ -8,7 +8,7 @@ import io.freshet.storage.StateBlock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checkpoint of a segment made of several: the last one's state, with what only the former ones say. */
+/** Builds the checkpoint of a merged segment from the state of the last input and the information that only earlier inputs have. */
 final class Checkpoints {
     private Checkpoints() {}
 
@@ -33,10 +33,7 @@ final class Checkpoints {
         return new SegmentCheckpoint(last.endOffset(), epochs, last.producerState(), aborted, chain);
     }
 
-    /**
-     * {@code younger} with what it does not say any more of the offsets before its own: the older epochs, and where its first
-     * one really began.
-     */
+    /** Extends {@code younger} with the history that it no longer has: the older epochs and the actual start offset of its first epoch. */
     private static List<EpochStart> continued(List<EpochStart> older, List<EpochStart> younger) {
         if (younger.isEmpty()) {
             return older;

@@ -58,11 +58,10 @@ public record CompactionConfig(
         return new CompactionConfig(periodMs, bytesPerSecond, memoryBytes, newMaxWriteAmplification, shape);
     }
 
-    private static void atLeast(String name, long value, long least) {
-        if (value < least) {
+    private static void atLeast(String name, long value, long min) {
+        if (value < min) {
             throw new FreshetException(
-                    ErrorKind.INVALID,
-                    "Compaction setting " + name + " is " + value + "; it must be at least " + least);
+                    ErrorKind.INVALID, "Compaction setting " + name + " is " + value + "; it must be at least " + min);
         }
     }
 

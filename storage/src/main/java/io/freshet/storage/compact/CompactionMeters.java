@@ -12,7 +12,7 @@ final class CompactionMeters {
     final Counter objectsWritten;
     final Counter bytesWritten;
     final Counter bytesRewritten;
-    final Counter refusedStreams;
+    final Counter rejectedStreams;
     final Counter failures;
     final Counter corruptInputs;
     private final MeterRegistry meters;
@@ -23,7 +23,7 @@ final class CompactionMeters {
         objectsWritten = meters.counter("freshet.compaction.objects.written");
         bytesWritten = meters.counter("freshet.compaction.bytes.written");
         bytesRewritten = meters.counter("freshet.compaction.bytes.rewritten");
-        refusedStreams = meters.counter("freshet.compaction.refused.streams");
+        rejectedStreams = meters.counter("freshet.compaction.refused.streams");
         failures = meters.counter("freshet.compaction.failures");
         corruptInputs = meters.counter("freshet.compaction.corrupt.inputs");
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a {@link CompactionService} works with. It closes none of it.
+ * The dependencies of a {@link CompactionService}, which closes none of them.
  *
  * @param objectStore where objects live; read directly, not through the block cache
  * @param metadata the quorum
@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
  * @param executor plans and encodes (CPU work); it must have a single thread
  * @param meters for {@code freshet.compaction.*}
  * @param isPaused whether the broker has no room for compaction now, such as while its tail is overloaded
- * @param orphanGraceMs age after which an object that the quorum does not know may be deleted: an object is committed
- *     within half of it, or given up
+ * @param orphanGraceMs the age after which an object that is unknown to the quorum may be deleted; an object is abandoned unless it is
+ *     committed within half of this time
  * @param brokerId this broker
  * @param brokerEpoch this process's registration
  */

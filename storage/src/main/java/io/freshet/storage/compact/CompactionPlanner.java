@@ -3,7 +3,7 @@ package io.freshet.storage.compact;
 
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.StreamMetadata;
-import io.freshet.storage.compact.Pass.Merge;
+import io.freshet.storage.compact.CompactionPass.Merge;
 import io.freshet.storage.compact.SmallSegments.Run;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import java.util.function.LongPredicate;
 
 /**
  * Decides which segments of the streams that this broker leads are merged next. It counts the small segments of each level, and
- * starts a {@link Pass} over a level when a stream has enough of them there. It reads local manifests and no objects. Used by one
+ * starts a {@link CompactionPass} over a level when a stream has enough of them there. It reads local manifests and no objects. Used by one
  * thread.
  */
 public final class CompactionPlanner {
@@ -29,11 +29,11 @@ public final class CompactionPlanner {
 
     /** One object to write. Each job is ended by {@link #committed} or {@link #abandoned}. */
     public static final class Job {
-        private final Pass pass;
+        private final CompactionPass pass;
         private final List<Merge> merges;
         private final Rewrite rewrite;
 
-        private Job(Pass pass, List<Merge> merges) {
+        private Job(CompactionPass pass, List<Merge> merges) {
             this.pass = pass;
             this.merges = merges;
             this.rewrite = new Rewrite(merges.stream().map(Merge::group).toList());
@@ -56,7 +56,7 @@ public final class CompactionPlanner {
     private final WriteBudget budget;
     private final LongPredicate isQuarantined;
     private final Set<Long> busyStreamIds = new HashSet<>();
-    private final NavigableMap<Integer, Pass> passes = new TreeMap<>();
+    private final NavigableMap<Integer, CompactionPass> passes = new TreeMap<>();
     private NavigableMap<Long, SmallSegments> streams = new TreeMap<>();
 
     /** A pass that achieved nothing is not planned again before the counters change. */
@@ -106,7 +106,7 @@ public final class CompactionPlanner {
             haveCountersChanged = false;
             startDuePasses();
         }
-        for (Pass pass : List.copyOf(passes.values())) {
+        for (CompactionPass pass : List.copyOf(passes.values())) {
             List<Merge> merges = pass.next(this::isBusy, isQuarantined);
             if (!merges.isEmpty()) {
                 pass.jobsInFlight++;
@@ -169,7 +169,7 @@ public final class CompactionPlanner {
      * A pass over level 0 takes all streams, because their segments are too small to be read separately. At higher levels, a stream
      * waits until a merge pays off.
      */
-    private Pass passOver(int level) {
+    private CompactionPass passOver(int level) {
         long lastObjectId = lastObjectId(level);
         int minCount = level == 0 ? 2 : shape.fanIn(level) / 2;
         Set<Long> objectIds = new HashSet<>();
@@ -189,8 +189,8 @@ public final class CompactionPlanner {
         }
         // Any segment that stayed in an upload would keep the whole bundle alive.
         return level == 0
-                ? new Pass(shape, SmallSegments::mayBeUnmerged, objectIds, true, streams.values())
-                : new Pass(shape, (stream, run) -> run.level == level, objectIds, false, included);
+                ? new CompactionPass(shape, SmallSegments::mayBeUnmerged, objectIds, true, streams.values())
+                : new CompactionPass(shape, (stream, run) -> run.level == level, objectIds, false, included);
     }
 
     /** With a backlog, all streams stop at the same upload, so that the next pass does not read the same objects again. */
@@ -230,6 +230,7 @@ public final class CompactionPlanner {
 
     /** Moves this broker's segments out of these objects, and merges closed runs, unless an earlier call is still being served. */
     public void reclaim(Set<Long> objectIds) {
-        passes.putIfAbsent(RECLAIM, new Pass(shape, (stream, run) -> true, objectIds, true, streams.values()));
+        passes.putIfAbsent(
+                RECLAIM, new CompactionPass(shape, (stream, run) -> true, objectIds, true, streams.values()));
     }
 }

@@ -198,20 +198,20 @@ public final class CompactionService implements AutoCloseable {
 
     private void committed(Job job, ObjectRewriter.Outcome outcome) {
         Rewrite rewrite = job.rewrite();
-        planner.committed(job, outcome.refusedStreams());
+        planner.committed(job, outcome.rejectedStreams());
         if (rewrite.groups().get(0).sizeBytes() < config.shape().ownObjectBytes()) {
             sparse.written(outcome.objectId(), rewrite.sizeBytes());
         }
         meters.objectsWritten.increment();
         meters.bytesWritten.increment(outcome.sizeBytes());
         meters.bytesRewritten.increment(rewrite.sizeBytes());
-        meters.refusedStreams.increment(outcome.refusedStreams().size());
+        meters.rejectedStreams.increment(outcome.rejectedStreams().size());
         LOG.debug(
                 "Compacted {} streams into object {} ({} bytes); {} of them were modified concurrently",
                 rewrite.groups().size(),
                 outcome.objectId(),
                 outcome.sizeBytes(),
-                outcome.refusedStreams().size());
+                outcome.rejectedStreams().size());
     }
 
     /** A failure that concerns only one object must not delay the others. */

@@ -33,7 +33,7 @@ final class InputBlocks {
     private static final int MAX_REQUEST_BYTES = 8 << 20;
 
     /** Where inputs are read from. */
-    record Source(ObjectStore store, IndexCache indexes, ReadPace pace, Executor executor) {}
+    record Source(ObjectStore store, IndexCache indexes, ReadThrottle pace, Executor executor) {}
 
     private static final class Block {
         private final long objectId;

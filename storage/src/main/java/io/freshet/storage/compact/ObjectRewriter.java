@@ -6,7 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentReplacement;
-import io.freshet.objectstore.PieceSource;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.format.ObjectEncoder;
 import java.util.List;
@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 final class ObjectRewriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectRewriter.class);
     private static final int RANGE_IDS = 16;
-    private static final int MAX_PIECE_BYTES = 2 << 20;
+    private static final int MAX_CHUNK_BYTES = 2 << 20;
     private static final int MAX_PART_BYTES = 32 << 20;
     private static final long COMMIT_PAUSE_MS = 1_000;
     private static final int MAX_COMMIT_TRIES = 20;
 
     /** What became of a rewrite: the new object, and the streams whose segments had changed meanwhile. */
-    record Outcome(long objectId, long sizeBytes, Set<Long> refusedStreams) {}
+    record Outcome(long objectId, long sizeBytes, Set<Long> rejectedStreams) {}
 
     /** A rewrite in progress. Its outcome completes when the quorum has responded. */
     record Attempt(InputBlocks inputs, CompletableFuture<Outcome> outcome) {}
@@ -43,7 +43,7 @@ final class ObjectRewriter implements AutoCloseable {
     ObjectRewriter(CompactionConfig config, CompactionParts parts, IndexCache indexes) {
         this.config = config;
         this.parts = parts;
-        ReadPace pace = new ReadPace(
+        ReadThrottle pace = new ReadThrottle(
                 config.bytesPerSecond(),
                 parts.clock(),
                 parts.scheduler(),
@@ -51,7 +51,7 @@ final class ObjectRewriter implements AutoCloseable {
         this.source = new InputBlocks.Source(parts.objectStore(), indexes, pace, parts.executor());
     }
 
-    ReadPace pace() {
+    ReadThrottle pace() {
         return source.pace();
     }
 
@@ -60,23 +60,23 @@ final class ObjectRewriter implements AutoCloseable {
         return new InputBlocks(source, rewrite, windowBytes);
     }
 
-    /** About half of {@code memoryBytes} is for the parts that the store holds and the piece being encoded, the rest for two windows. */
+    /** About half of {@code memoryBytes} is for the parts that the store holds and the chunk being encoded, the rest for two windows. */
     Attempt start(Rewrite rewrite, BatchTransform transform, long memoryBytes) {
-        int partBytes = (int) Math.max(PieceSource.MIN_PART_BYTES, Math.min(MAX_PART_BYTES, memoryBytes * 2 / 13));
-        int pieceBytes = (int) Math.min(MAX_PIECE_BYTES, memoryBytes / 8);
-        long outputBytes = (long) PieceSource.HELD_PARTS * partBytes + 3L * pieceBytes;
+        int partBytes = (int) Math.max(ChunkSource.MIN_PART_BYTES, Math.min(MAX_PART_BYTES, memoryBytes * 2 / 13));
+        int chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, memoryBytes / 8);
+        long outputBytes = (long) ChunkSource.HELD_PARTS * partBytes + 3L * chunkBytes;
         InputBlocks inputs = read(rewrite, Math.max(memoryBytes / 8, (memoryBytes - outputBytes) / 2));
         CompletableFuture<Outcome> outcome = reserveId().thenCompose(objectId -> {
             long beganNanos = parts.clock().nanoTime();
-            RewrittenPieces pieces = new RewrittenPieces(
+            RewrittenChunks chunks = new RewrittenChunks(
                     rewrite,
                     transform,
                     new ObjectEncoder(objectId, parts.brokerId(), config.shape().blockTargetBytes()),
                     inputs,
                     () -> requireGoingOn(beganNanos),
                     parts.executor(),
-                    new RewrittenPieces.Sizes(pieceBytes, partBytes));
-            return write(objectId, rewrite, pieces, beganNanos);
+                    new RewrittenChunks.Sizes(chunkBytes, partBytes));
+            return write(objectId, rewrite, chunks, beganNanos);
         });
         return new Attempt(inputs, outcome);
     }
@@ -96,29 +96,29 @@ final class ObjectRewriter implements AutoCloseable {
         return range.first();
     }
 
-    private CompletableFuture<Outcome> write(long objectId, Rewrite rewrite, RewrittenPieces pieces, long beganNanos) {
+    private CompletableFuture<Outcome> write(long objectId, Rewrite rewrite, RewrittenChunks chunks, long beganNanos) {
         return parts.objectStore()
-                .putPieces(ObjectKeys.dataKey(objectId), pieces)
+                .putChunks(ObjectKeys.dataKey(objectId), chunks)
                 .thenCompose(nothing -> {
-                    pieces.check();
+                    chunks.check();
                     SegmentReplacement swap = new SegmentReplacement(
                             parts.brokerId(),
                             parts.brokerEpoch(),
-                            List.of(new SegmentReplacement.NewObject(objectId, pieces.sizeBytes())),
+                            List.of(new SegmentReplacement.NewObject(objectId, chunks.sizeBytes())),
                             rewrite.inputs(),
-                            pieces.segments());
+                            chunks.segments());
                     return commit(swap, beganNanos, MAX_COMMIT_TRIES);
                 })
-                .thenApply(refused -> new Outcome(objectId, pieces.sizeBytes(), refused));
+                .thenApply(rejected -> new Outcome(objectId, chunks.sizeBytes(), rejected));
     }
 
     private CompletableFuture<Set<Long>> commit(SegmentReplacement swap, long beganNanos, int triesLeft) {
         requireGoingOn(beganNanos);
         return parts.compaction()
                 .replace(swap)
-                .handle((refused, error) -> {
+                .handle((rejected, error) -> {
                     if (error == null) {
-                        return CompletableFuture.completedFuture(refused);
+                        return CompletableFuture.completedFuture(rejected);
                     }
                     FreshetException cause = FreshetException.of(error);
                     boolean isUnsettled = cause.kind().isRetriable() || cause.kind() == ErrorKind.INDETERMINATE;

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads committed segments of single streams and replaces them by others with other batches: the storage side of key
- * compaction. Reads go straight to the object store at the configured pace, past the block cache. One call at a time; its
- * steps run on the executor, nothing blocks. Errors: MISSING if a segment was replaced meanwhile, CORRUPT, UNAVAILABLE after
- * {@link #close()}, or as the store and the quorum say.
+ * Reads committed segments of a single stream and replaces them with rewritten ones: the storage side of log compaction. Reads bypass the
+ * block cache and go to the object store at the configured rate. Only one call may be in progress; its steps run on the executor and never
+ * block. Fails with MISSING if a segment was replaced concurrently, CORRUPT, UNAVAILABLE after {@link #close()}, or an error from the store
+ * or the quorum.
  */
 public final class StreamRewriter implements AutoCloseable {
     private static final long INDEX_CACHE_BYTES = 8L << 20;
@@ -99,18 +99,18 @@ public final class StreamRewriter implements AutoCloseable {
     }
 
     /**
-     * Makes {@code segments}, which follow one another in one stream, one segment of a new object with the batches that
-     * {@code transform} gives. It completes when the quorum has answered: false if the segments have changed meanwhile and
-     * nothing was replaced.
+     * Rewrites {@code segments}, which are consecutive in one stream, as one segment of a new object with the batches that
+     * {@code transform} returns. Completes when the quorum has responded, with false if the segments changed concurrently and nothing was
+     * replaced.
      */
     public CompletableFuture<Boolean> rewrite(List<StreamSegment> segments, BatchTransform transform) {
         Rewrite rewrite = new Rewrite(List.of(new SegmentGroup(segments)));
         return rewriter.start(rewrite, transform, memoryBytes)
                 .outcome()
-                .thenApply(outcome -> outcome.refusedStreams().isEmpty());
+                .thenApply(outcome -> outcome.rejectedStreams().isEmpty());
     }
 
-    /** What is under way ends at its next step. */
+    /** An operation in progress stops at its next step. */
     @Override
     public void close() {
         rewriter.close();

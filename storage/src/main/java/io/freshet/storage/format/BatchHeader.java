@@ -47,7 +47,7 @@ public final class BatchHeader {
         return buffer.getLong(position) + buffer.getInt(position + 23) + 1;
     }
 
-    /** Size of the whole batch in bytes. Fails with CORRUPT if it does not lie within the buffer's limit. */
+    /** Size of the whole batch in bytes. Fails with CORRUPT if it extends beyond the buffer's limit. */
     public static int sizeBytes(ByteBuffer buffer, int position) {
         int available = buffer.limit() - position;
         int length = available >= HEADER_BYTES ? buffer.getInt(position + 8) : -1;
@@ -82,7 +82,7 @@ public final class BatchHeader {
         return isDeleteHorizon ? -1 : baseTimestampMs(buffer, position);
     }
 
-    /** Greatest timestamp of the batch's records; −1 if it has none, as key compaction may leave it. */
+    /** The maximum timestamp of the batch's records; −1 if the batch is empty, which log compaction can cause. */
     public static long maxTimestampMs(ByteBuffer buffer, int position) {
         return recordCount(buffer, position) == 0 ? -1 : buffer.getLong(position + 35);
     }

@@ -10,7 +10,7 @@ package io.freshet.storage.format;
  * @param position byte address of the block's header in the object
  * @param sizeBytes bytes of header and batches
  * @param recordCount records in all its batches
- * @param maxTimestampMs greatest record timestamp, −1 if none
+ * @param maxTimestampMs maximum record timestamp, −1 if none
  * @param dataCrc CRC32C of the batches
  */
 public record BlockEntry(

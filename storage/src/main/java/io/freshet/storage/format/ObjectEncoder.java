@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays out one object (bytes: {@link ObjectFormat}). Record batches are referred to, never copied; each
- * is read once for its block's CRC. A large object is laid out piece by piece: {@link #begin}, {@link #addBatches}, {@link #end}, and
- * {@link #drain} whenever enough is pending. Used by one thread at a time, once.
+ * Encodes one object (see {@link ObjectFormat}). Record batches are referred to, never copied; each is read once for its block's CRC. A
+ * large object is encoded incrementally: {@link #begin}, {@link #addBatches}, {@link #end}, and {@link #drain} whenever enough is pending.
+ * Used by one thread at a time, once.
  */
 public final class ObjectEncoder {
     private final long objectId;
@@ -62,8 +62,8 @@ public final class ObjectEncoder {
     }
 
     /**
-     * Adds a segment; it must lie after all former ones by stream id and offset. Fails with INVALID if it does not, or if
-     * its batches are not whole, in order and within its range.
+     * Adds a segment, which must sort after all previous ones by stream id and offset. Fails with INVALID if it does not, or if its batches
+     * are incomplete, out of order or outside its range.
      */
     public void add(SegmentContent content) {
         begin(content.streamId(), content.startOffset(), content.endOffset());
@@ -73,7 +73,7 @@ public final class ObjectEncoder {
         end(content.checkpoint());
     }
 
-    /** Begins a segment; its batches follow piece by piece, then {@link #end}. Conditions as for {@link #add}. */
+    /** Starts a segment. Its batches are added incrementally, followed by {@link #end}. The preconditions of {@link #add} apply. */
     public void begin(long streamId, long startOffset, long endOffset) {
         checkOrder(streamId, startOffset, endOffset);
         walk = new Walk(streamId, startOffset, endOffset);

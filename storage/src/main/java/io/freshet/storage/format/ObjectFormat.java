@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
  *                                         32 … whole Kafka record batches of one stream, as received
  *
  * trailer, one per segment, sorted by stream id and start offset
- *  0 8 stream id                          48 8 least base timestamp, −1 if none
- *  8 8 segment's start offset             56 8 greatest timestamp, −1 if none
+ *  0 8 stream id                          48 8 minimum base timestamp, −1 if none
+ *  8 8 segment's start offset             56 8 maximum timestamp, −1 if none
  * 16 8 segment's end offset, exclusive    64 4 number of leader-epoch starts, e
  * 24 8 checkpoint's end offset            68 4 number of aborted transactions, a
  * 32 8 bytes of record batches            72 4 length of the producer state, p
@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  *
  * index entry, 56 bytes, one per block, sorted by stream id and base offset, which is also the order of positions
  *  0 8 stream id                          32 8 records
- *  8 8 base offset                        40 8 greatest timestamp, −1 if none
+ *  8 8 base offset                        40 8 maximum timestamp, −1 if none
  * 16 8 end offset, exclusive              48 4 length with header in bytes
  * 24 8 position of the block's header     52 4 CRC32C of the batches
  *
@@ -48,7 +48,7 @@ import java.util.zip.CRC32C;
  * 32 8 position of the index              60 8 magic "1TEHSERF"
  * </pre>
  *
- * Trailers, index and footer lie together at the end, so that one ranged read of the tail opens an object. Only an object with
+ * Trailers, index and footer are adjacent at the end, so that one ranged read of the tail opens an object. Only an object with
  * state blocks has version 2, and only in its footer, because the header is written before that is known.
  */
 public final class ObjectFormat {
@@ -58,7 +58,7 @@ public final class ObjectFormat {
     public static final int BLOCK_HEADER_BYTES = 32;
     public static final int INDEX_ENTRY_BYTES = 56;
     public static final int FOOTER_BYTES = 68;
-    /** Least and greatest target size of a data block. */
+    /** The minimum and maximum target size of a data block. */
     public static final int MIN_BLOCK_TARGET_BYTES = 4 << 10;
 
     public static final int MAX_BLOCK_TARGET_BYTES = 16 << 20;

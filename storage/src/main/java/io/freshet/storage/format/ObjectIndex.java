@@ -90,7 +90,7 @@ public final class ObjectIndex {
         return Optional.empty();
     }
 
-    /** As {@link #segment}, but fails with CORRUPT if the object does not hold it although a manifest says so. */
+    /** Like {@link #segment}, but fails with CORRUPT if the object lacks the segment that a manifest refers to. */
     public SegmentTrailer requireSegment(long streamId, long offset) {
         return segment(streamId, offset)
                 .orElseThrow(() -> new FreshetException(

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the parts of an object one by one, so that a tool can show the sound ones of a damaged object. Servers read through
- * {@link ObjectIndex}, which refuses an object with any damage in its tail. Every method fails with CORRUPT, naming what is wrong.
+ * Reads the parts of an object individually, so that a tool can show the intact parts of a damaged object. Servers use {@link ObjectIndex},
+ * which rejects an object with any damage in its tail. Every method reports damage as a CORRUPT error that describes it.
  */
 public final class ObjectParts {
     private ObjectParts() {}
@@ -77,7 +77,7 @@ public final class ObjectParts {
     }
 
     /**
-     * What a block's own header says, for an object whose index cannot be read.
+     * The fields of a block header, used when the object's index is unreadable.
      *
      * @param dataCrc CRC32C of the batches
      */
@@ -88,8 +88,8 @@ public final class ObjectParts {
         if (bytes.limit() - at < ObjectFormat.BLOCK_HEADER_BYTES || bytes.getInt(at) != ObjectFormat.BLOCK_MAGIC) {
             return Optional.empty();
         }
-        boolean isSound = bytes.getInt(at + 28) == ObjectFormat.crc(bytes, at, 28) && bytes.getInt(at + 4) > 0;
-        return isSound
+        boolean isIntact = bytes.getInt(at + 28) == ObjectFormat.crc(bytes, at, 28) && bytes.getInt(at + 4) > 0;
+        return isIntact
                 ? Optional.of(new FoundBlock(
                         bytes.getLong(at + 8), bytes.getLong(at + 16), bytes.getInt(at + 4), bytes.getInt(at + 24)))
                 : Optional.empty();

@@ -160,7 +160,10 @@ public final class SlotObjects implements SlotFormat {
         FENCE
     }
 
-    /** What {@code slotTag} says of the object under {@code key}; empty if it belongs under another key, or is none. */
+    /**
+     * The kind of slot that {@code slotTag} indicates for the object under {@code key}; empty if the object belongs under another key or is
+     * not a slot.
+     */
     public static Optional<SlotKind> kind(SlotKey key, int slotTag) {
         if (slotTag == tag(key, RECORDS)) {
             return Optional.of(SlotKind.RECORDS);

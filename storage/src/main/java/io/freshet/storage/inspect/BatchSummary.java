@@ -8,9 +8,9 @@ package io.freshet.storage.inspect;
  * @param sizeBytes of the whole batch
  * @param baseOffset first offset
  * @param endOffset offset after the last one, exclusive
- * @param recordCount records in it; fewer than the offsets after key compaction
+ * @param recordCount records in it; fewer than the offsets after log compaction
  * @param baseTimestampMs timestamp of the first record
- * @param maxTimestampMs greatest timestamp
+ * @param maxTimestampMs maximum timestamp
  * @param leaderEpoch the ownership that appended it
  * @param codec none, gzip, snappy, lz4 or zstd
  * @param producerId −1 if not idempotent

@@ -28,13 +28,13 @@ public record Finding(
         MISSING,
         /** Bytes do not verify. */
         DAMAGED,
-        /** A manifest and an object do not say the same. */
+        /** A manifest and an object disagree. */
         CONTRADICTION,
         /** Offsets that no segment holds. */
         GAP,
         /** Offsets that two segments hold. */
         OVERLAP,
-        /** An object that the quorum does not know and that is too old to be on its way into a manifest. */
+        /** An object that is unknown to the quorum and too old for its commit to be in progress. */
         EXTRA
     }
 

@@ -3,7 +3,7 @@ package io.freshet.storage.inspect;
 
 import java.nio.ByteBuffer;
 
-/** The bytes of one object, wherever it lies. Blocks; used by one thread. */
+/** The bytes of one object, wherever it is stored. Calls block; used by one thread. */
 public interface ObjectBytes {
     /** Size of the whole object. */
     long sizeBytes();

@@ -139,8 +139,8 @@ public final class ObjectInspector {
     }
 
     /**
-     * Reads and checks one block; its batches, as far as they can be told apart, go to {@code visitor}. Returns the damages, none
-     * if it is sound.
+     * Reads and verifies one block, and passes the batches that can be delimited to {@code visitor}. Returns the damage found; empty if the
+     * block is intact.
      */
     public List<Damage> checkBlock(long objectId, int number, BlockEntry entry, BatchVisitor visitor) {
         List<Damage> found = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an object holds, as far as it can be read, and the damages found on the way.
+ * The readable contents of an object and the damage found while reading it.
  *
  * @param objectId the id it was looked up by, or else the one that it claims; −1 if it claims none
  * @param sizeBytes its size
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param footer null if damaged
  * @param segments from the trailers; empty if they are damaged
  * @param blocks from the index, or found by their own headers if that is damaged
- * @param isIndexRead whether {@code blocks} stand in a sound index
+ * @param isIndexRead whether {@code blocks} come from an intact index
  * @param damages of header, footer, trailers, index and (without an index) blocks
  */
 public record ObjectLayout(

@@ -9,7 +9,7 @@ import io.freshet.storage.format.SlotObjects.SlotKind;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import java.util.Optional;
 
-/** What an object's key says that its bytes must hold. */
+/** The expected contents of an object according to its key. */
 public sealed interface ObjectName {
     /** A data object. */
     record OfData(long objectId) implements ObjectName {}
@@ -17,7 +17,7 @@ public sealed interface ObjectName {
     /** A slot of an S3 WAL. */
     record OfSlot(SlotKey key) implements ObjectName {}
 
-    /** A name that says nothing, such as that of a copy. */
+    /** A name that does not identify the contents, such as that of a copy. */
     record Unknown() implements ObjectName {}
 
     /** The name that {@code key} is; {@link Unknown} if Freshet gives no such key. */

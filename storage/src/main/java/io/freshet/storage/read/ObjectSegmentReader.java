@@ -35,7 +35,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     private final IndexCache indexes;
     private final BlockCache blocks;
     private final ReadAhead readAhead;
-    private final @Nullable CatchUpPace pace;
+    private final @Nullable CatchUpThrottle pace;
 
     /** Reads as fast as it can; see the other constructor. */
     public ObjectSegmentReader(IndexCache indexes, BlockCache ownedBlocks, Clock clock, long maxReadAheadBytes) {
@@ -52,7 +52,7 @@ public final class ObjectSegmentReader implements SegmentReader {
             BlockCache ownedBlocks,
             Clock clock,
             long maxReadAheadBytes,
-            @Nullable CatchUpPace pace) {
+            @Nullable CatchUpThrottle pace) {
         this.pace = pace;
         this.indexes = indexes;
         this.blocks = ownedBlocks;
@@ -82,7 +82,7 @@ public final class ObjectSegmentReader implements SegmentReader {
             return CompletableFuture.completedFuture(StreamRead.EMPTY);
         }
         ReadRequest request = new ReadRequest(segment.streamId(), offset, maxBytes, limit, minOneBatch, following);
-        CatchUpPace pace = this.pace;
+        CatchUpThrottle pace = this.pace;
         if (pace == null) {
             return read(segment, request);
         }

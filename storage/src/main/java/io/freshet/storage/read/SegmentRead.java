@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read on its way through a segment's blocks. The first block may have to wait for memory; further ones are taken only
- * if they are in memory or on their way, so that no read holds memory while it waits for more. Steps follow one another;
- * whichever thread completes a block runs the next one.
+ * A read in progress over a segment's blocks. The first block may have to wait for memory. Later blocks are used only if they are in memory
+ * or being loaded, so that no read holds memory while it waits for more. Steps are sequential; the thread that completes a block runs the
+ * next step.
  */
 final class SegmentRead {
     private final BlockCache cache;
@@ -147,7 +147,7 @@ final class SegmentRead {
         return blockBytes <= readAhead.shareBytes() || request.maxBytes() - takenBytes >= blockBytes * 3L / 4;
     }
 
-    /** Slices the batches that are wanted, in one piece, and moves on. */
+    /** Takes the requested batches as one contiguous slice and advances. */
     private void take(CachedBlock bytes) {
         ByteBuffer view = bytes.view();
         int at = position;

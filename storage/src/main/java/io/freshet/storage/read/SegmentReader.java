@@ -33,7 +33,7 @@ public interface SegmentReader extends AutoCloseable {
         return read(segment, offset, maxBytes, endOffset, minOneBatch);
     }
 
-    /** Base offset of the first batch at or after {@code fromOffset} whose greatest timestamp is at least {@code timestampMs}. */
+    /** Base offset of the first batch at or after {@code fromOffset} whose maximum timestamp is at least {@code timestampMs}. */
     CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(StreamSegment segment, long fromOffset, long timestampMs);
 
     /** The owner's state at the segment's end. */

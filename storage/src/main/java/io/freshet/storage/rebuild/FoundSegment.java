@@ -6,7 +6,7 @@ import io.freshet.storage.SegmentCheckpoint.EpochStart;
 import java.util.List;
 
 /**
- * A segment found in an object of the bucket; nobody knows yet whether it was ever committed.
+ * A segment found in an object in the bucket. Whether it was ever committed is not yet known.
  *
  * @param segment the segment as its trailer has it
  * @param epochStarts leader epochs up to its end, ascending, from the log's start as of then on

@@ -2,8 +2,8 @@
 package io.freshet.storage.rebuild;
 
 import io.freshet.storage.SegmentCheckpoint.EpochStart;
+import io.freshet.storage.rebuild.RebuiltLog.Chunk;
 import io.freshet.storage.rebuild.RebuiltLog.Gap;
-import io.freshet.storage.rebuild.RebuiltLog.Piece;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Puts one stream together from all segments that a bucket holds of it: committed ones, inputs and outputs of compaction, and
- * orphans of fenced owners, which may hold records that were never acknowledged.
+ * Rebuilds a stream from all of its segments in a bucket: committed ones, inputs and outputs of compaction, and orphans of fenced owners,
+ * which may hold records that were never acknowledged.
  *
  * <ul>
- *   <li>Each offset belongs to the highest leader epoch that began at or below it; a segment counts only where its own history says
- *       that epoch. So data of a lower epoch ends where a higher one began, as Kafka truncates a replica that diverged.
- *   <li>Of segments that hold the same offset of the right epoch, one that begins where the last one ended is preferred, then the one
- *       with the higher object id, which is the newer one.
- *   <li>The log starts where the newest of the epoch histories starts, as a trimmed log forgets older epochs, or at the first offset
- *       behind that which any segment holds.
- *   <li>Behind a gap the log starts anew: its end must not move back, and a log without holes is what clients can read.
+ *   <li>Each offset belongs to the highest leader epoch that began at or below it; a segment counts only where its own history has that
+ *       epoch. So data of a lower epoch ends where a higher one began, as Kafka truncates a replica that diverged.
+ *   <li>Of segments that hold the same offset of the right epoch, one that begins where the last one ended is preferred, then the one with
+ *       the higher object id, which is the newer one.
+ *   <li>The log starts where the newest of the epoch histories starts, as a trimmed log forgets older epochs, or at the first offset after
+ *       that point which any segment holds.
+ *   <li>The log restarts after a gap, because its end offset must not decrease and clients can only read a log without gaps.
  * </ul>
  */
 public final class LogRebuild {
@@ -29,7 +29,7 @@ public final class LogRebuild {
     /** Leader epoch to where it began. */
     private final TreeMap<Integer, Long> epochs = new TreeMap<>();
 
-    private final List<Piece> valid = new ArrayList<>();
+    private final List<Chunk> valid = new ArrayList<>();
 
     private LogRebuild(long streamId) {
         this.streamId = streamId;
@@ -72,7 +72,7 @@ public final class LogRebuild {
         long from = found.segment().startOffset();
         List<EpochStart> history = found.epochStarts();
         if (history.isEmpty()) {
-            valid.add(new Piece(found, from, end));
+            valid.add(new Chunk(found, from, end));
             return;
         }
         for (int i = 0; i < history.size(); i++) {
@@ -94,19 +94,19 @@ public final class LogRebuild {
         if (end <= start) {
             return;
         }
-        Piece last = valid.isEmpty() ? null : valid.get(valid.size() - 1);
+        Chunk last = valid.isEmpty() ? null : valid.get(valid.size() - 1);
         if (last != null && last.source().equals(found) && last.endOffset() == start) {
-            valid.set(valid.size() - 1, new Piece(found, last.startOffset(), end));
+            valid.set(valid.size() - 1, new Chunk(found, last.startOffset(), end));
         } else {
-            valid.add(new Piece(found, start, end));
+            valid.add(new Chunk(found, start, end));
         }
     }
 
     private RebuiltLog cover(long logStart) {
-        valid.sort(Comparator.comparingLong(Piece::startOffset));
-        List<Piece> chosen = new ArrayList<>();
+        valid.sort(Comparator.comparingLong(Chunk::startOffset));
+        List<Chunk> chosen = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
-        List<Piece> reachable = new ArrayList<>();
+        List<Chunk> reachable = new ArrayList<>();
         long next = logStart;
         int seen = 0;
         boolean isStarted = false;
@@ -115,7 +115,7 @@ public final class LogRebuild {
                 reachable.add(valid.get(seen++));
             }
             long at = next;
-            reachable.removeIf(piece -> piece.endOffset() <= at);
+            reachable.removeIf(chunk -> chunk.endOffset() <= at);
             if (reachable.isEmpty()) {
                 if (seen < valid.size()) {
                     long behind = valid.get(seen).startOffset();
@@ -127,11 +127,11 @@ public final class LogRebuild {
                 }
                 continue;
             }
-            Piece best = reachable.get(0);
-            for (Piece piece : reachable) {
-                best = better(best, piece, at);
+            Chunk best = reachable.get(0);
+            for (Chunk chunk : reachable) {
+                best = better(best, chunk, at);
             }
-            chosen.add(new Piece(best.source(), at, best.endOffset()));
+            chosen.add(new Chunk(best.source(), at, best.endOffset()));
             isStarted = true;
             next = best.endOffset();
         }
@@ -140,7 +140,7 @@ public final class LogRebuild {
         return new RebuiltLog(streamId, start, next, epoch, chosen, gaps);
     }
 
-    private static Piece better(Piece first, Piece second, long at) {
+    private static Chunk better(Chunk first, Chunk second, long at) {
         boolean firstBegins = first.startOffset() == at;
         boolean secondBegins = second.startOffset() == at;
         if (firstBegins != secondBegins) {

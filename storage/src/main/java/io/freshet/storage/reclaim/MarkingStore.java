@@ -3,9 +3,9 @@ package io.freshet.storage.reclaim;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ForwardingStore;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.PieceSource;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;
@@ -46,9 +46,9 @@ public final class MarkingStore extends ForwardingStore {
     }
 
     @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source) {
+    public CompletableFuture<Void> putChunks(String key, ChunkSource source) {
         mark(key);
-        return super.putPieces(key, source);
+        return super.putChunks(key, source);
     }
 
     private void mark(String key) {

@@ -20,10 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes retired objects a grace period after their retirement, so that readers with an older manifest have finished, and
- * then has the quorum forget them. A key that could not be deleted stays retired and is tried again later, by itself. One
- * round at a time, at most as many objects as the rate allows for one period, in batches spread over it. Only one broker of the
- * cluster runs rounds.
+ * Deletes retired objects a grace period after their retirement, so that readers with an older manifest have finished, and then removes
+ * them from the metadata. A key that could not be deleted stays retired and is retried individually later. One round runs at a time and
+ * deletes at most as many objects as the rate allows for one period, in batches spread over it. Only one broker of the cluster runs rounds.
  */
 public final class ObjectReaper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectReaper.class);

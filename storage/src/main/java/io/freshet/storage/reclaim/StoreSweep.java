@@ -60,7 +60,7 @@ final class StoreSweep implements AutoCloseable {
      */
     record Scope(String name, String prefix, Ownership ownership, BooleanSupplier mayList) {}
 
-    /** Decides which keys nobody needs. Nothing is deleted after a failure. */
+    /** Determines which keys are no longer needed. Nothing is deleted after a failure. */
     @FunctionalInterface
     interface Garbage {
         CompletableFuture<Set<String>> among(List<String> keys);
@@ -77,7 +77,7 @@ final class StoreSweep implements AutoCloseable {
         }
     }
 
-    /** Says whether the store belongs to this cluster. It is asked before each slice, which is skipped otherwise. */
+    /** Checks before each slice that the store belongs to this cluster. The slice is skipped if it does not. */
     @FunctionalInterface
     interface Ownership {
         /** For the cluster's object store, whose owner is checked at startup. */

@@ -36,8 +36,8 @@ final class SuspectAges {
     /**
      * A suspect as it was saved.
      *
-     * @param modifiedAtMs when it was written, by the store's clock: tells it from another object under its key
-     * @param ageMs how long it has been seen; it is at least as old
+     * @param modifiedAtMs the modification time by the store's clock, which distinguishes it from another object under the same key
+     * @param ageMs how long it has been observed, which is a lower bound on its age
      */
     record Age(long modifiedAtMs, long ageMs) {}
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * What a sweep works with. It closes none of it.
+ * The dependencies of a sweep, which closes none of them.
  *
  * @param objectStore the store that is swept
  * @param catchUp completes when the quorum as seen here has everything that was committed before the call
@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * @param scheduler runs slices; never blocked
  * @param meters for {@code freshet.storage.*}
  * @param periodMs pause between two slices
- * @param graceMs least age of what is deleted
- * @param brokerId whose sweep it is: its memory of what it has seen lies under {@code sweep/<broker>/}
+ * @param graceMs the minimum age of an object before it is deleted
+ * @param brokerId the broker that runs the sweep; its observations are stored under {@code sweep/<broker>/}
  */
 public record SweepParts(
         ObjectStore objectStore,

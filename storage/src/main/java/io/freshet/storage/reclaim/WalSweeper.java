@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * Finds slots and fences of S3 WALs that nobody needs: those of a WAL that the quorum does not know, because it was retired or
- * its opening never committed, and those below the first slot of a WAL that it does know. Goes through the store in slices;
- * deletes a key only if it has been garbage for the grace period, which is longer than a follower's
- * copy of the metadata can lag. The placement and the end of a WAL are kept while the quorum knows it, and the mark of a store always.
+ * Finds slots and fences of S3 WALs that are no longer needed: those of a WAL that the quorum does not know, because it was retired or its
+ * opening never committed, and those below the first slot of a WAL that it does know. Scans the store in slices; deletes a key only if it
+ * has been garbage for the grace period, which is longer than a follower's copy of the metadata can lag. The placement and the end of a WAL
+ * are kept while the quorum knows it, and the mark of a store always.
  */
 public final class WalSweeper implements AutoCloseable {
     private final IntFunction<List<WalState>> wals;

@@ -81,18 +81,18 @@ public final class SealedTails {
     /**
      * Fills the tail of a stream that is being opened.
      *
-     * @param givenUp what of the stream does not count any more
-     * @return completes when the tail reaches as far as the sealed WALs. Fails with CORRUPT if records between are missing;
-     *     FENCED if another opening began meanwhile; MISSING if a WAL was freed meanwhile (look at the manifest again);
-     *     THROTTLED if the records can never fit into memory; UNAVAILABLE if the store does not answer
+     * @param discarded the stream's discarded records
+     * @return completes when the tail reaches as far as the sealed WALs. Fails with CORRUPT if intermediate records are missing; FENCED if
+     *     another opening began meanwhile; MISSING if a WAL was freed meanwhile (reread the manifest); THROTTLED if the records can never
+     *     fit into memory; UNAVAILABLE if the store does not respond
      */
-    public CompletableFuture<Void> fill(StreamState state, GivenUp givenUp, Opening opening) {
+    public CompletableFuture<Void> fill(StreamState state, DiscardedRecords discarded, Opening opening) {
         List<Holding> holdings = wals.isEmpty() ? List.of() : wals.get().holding(state.streamId(), state.endOffset());
         StreamTail tail = opening.tail();
         if (!tail.hasParked() && end(holdings) <= tail.endOffset()) {
             return CompletableFuture.completedFuture(null);
         }
-        return new Filling(state, givenUp, opening, holdings).read(false);
+        return new Filling(state, discarded, opening, holdings).read(false);
     }
 
     /** Streams that wait for room wait no more. */
@@ -103,7 +103,7 @@ public final class SealedTails {
     /** One stream's way into memory. Its steps follow each other; records come one at a time. */
     private final class Filling {
         private final StreamState state;
-        private final GivenUp givenUp;
+        private final DiscardedRecords discarded;
         private final Opening opening;
         private final List<Holding> holdings;
         private final List<RecoveredRecord> found = new ArrayList<>();
@@ -112,9 +112,9 @@ public final class SealedTails {
         private long neededBytes;
         private long heldBytes;
 
-        Filling(StreamState state, GivenUp givenUp, Opening opening, List<Holding> holdings) {
+        Filling(StreamState state, DiscardedRecords discarded, Opening opening, List<Holding> holdings) {
             this.state = state;
-            this.givenUp = givenUp;
+            this.discarded = discarded;
             this.opening = opening;
             this.holdings = holdings;
         }
@@ -258,14 +258,14 @@ public final class SealedTails {
                 all.addAll(found);
                 long neededEnd = neededEnd();
                 found.clear();
-                TailJoin join = new TailJoin(state, givenUp, tail, memory, slabs);
+                TailJoin join = new TailJoin(state, discarded, tail, memory, slabs);
                 List<RecoveredRecord> behindGap = join.join(all);
                 records.increment(join.keptRecords());
                 boolean isWhole =
                         tail.endOffset() >= neededEnd && behindGap.stream().noneMatch(join::isPresent);
                 if (isWhole) {
                     join.rejectAll(behindGap);
-                    tellOfGivenUp();
+                    reportDiscarded();
                 } else {
                     keepParked(tail, behindGap);
                     throw gap(tail, behindGap);
@@ -273,29 +273,29 @@ public final class SealedTails {
             }
         }
 
-        /** Where the tail has to reach: the ends that seals name, but for those that only records which were given up reach. */
+        /** The end offset that the tail must reach according to the seals, ignoring ends that only discarded records reach. */
         private long neededEnd() {
             long needed = -1;
             for (Holding holding : holdings) {
-                boolean isGivenUp = found.stream()
+                boolean isDiscarded = found.stream()
                         .anyMatch(record -> record.endOffset() == holding.endOffset()
                                 && record.source().equals(nameOf(holding))
-                                && givenUp.isBehindGap(record.leaderEpoch()));
-                if (!isGivenUp) {
+                                && discarded.isBehindGap(record.leaderEpoch()));
+                if (!isDiscarded) {
                     needed = Math.max(needed, holding.endOffset());
                 }
             }
             return needed;
         }
 
-        private void tellOfGivenUp() {
-            if (givenUp.count() > 0) {
+        private void reportDiscarded() {
+            if (discarded.count() > 0) {
                 LOG.warn(
                         "{} continues without {} WAL records starting at offset {}: they were discarded by an"
                                 + " unclean election",
                         name.apply(state.streamId()),
-                        givenUp.count(),
-                        givenUp.firstOffset());
+                        discarded.count(),
+                        discarded.firstOffset());
             }
         }
 

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins what WALs hold of one stream into its tail, in order of leader epoch and offset. A record is kept if it lies at or
- * behind the committed end, follows what was kept before, and its leader epoch is neither newer than the manifest's nor older
- * than one already seen. What was given up ({@link GivenUp}) is not. Used by one thread.
+ * Merges a stream's WAL records into its tail, ordered by leader epoch and offset. A record is kept if it is at or after the committed end,
+ * follows the previously kept record, and has a leader epoch that is neither newer than the manifest's nor older than one already seen.
+ * {@link DiscardedRecords} are dropped. Used by one thread.
  */
 final class TailJoin {
     private static final Logger LOG = LoggerFactory.getLogger(TailJoin.class);
 
     private final StreamState state;
-    private final GivenUp givenUp;
+    private final DiscardedRecords discarded;
     private final StreamTail tail;
     private final TailMemory memory;
     private final RecoverySlabs slabs;
@@ -32,9 +32,9 @@ final class TailJoin {
     private long keptBytes;
     private long rejectedRecords;
 
-    TailJoin(StreamState state, GivenUp givenUp, StreamTail tail, TailMemory memory, RecoverySlabs slabs) {
+    TailJoin(StreamState state, DiscardedRecords discarded, StreamTail tail, TailMemory memory, RecoverySlabs slabs) {
         this.state = state;
-        this.givenUp = givenUp;
+        this.discarded = discarded;
         this.tail = tail;
         this.memory = memory;
         this.slabs = slabs;
@@ -54,8 +54,8 @@ final class TailJoin {
     }
 
     /**
-     * Joins the records, whose references it takes over. Those that lie behind a gap come back, in order, with their
-     * references; there are none if all fitted.
+     * Merges the records and takes over their references. Returns the records that follow a gap, in order and with their references; empty
+     * if there is no gap.
      */
     List<RecoveredRecord> join(List<RecoveredRecord> ownedRecords) {
         List<RecoveredRecord> sorted = new ArrayList<>(ownedRecords);
@@ -75,11 +75,11 @@ final class TailJoin {
         return behindGap;
     }
 
-    /** Gives up records that lie behind a gap. */
+    /** Discards records that follow a gap. */
     void rejectAll(List<RecoveredRecord> ownedBehindGap) {
         for (RecoveredRecord record : ownedBehindGap) {
-            if (givenUp.isBehindGap(record.leaderEpoch())) {
-                givenUp.add(record);
+            if (discarded.isBehindGap(record.leaderEpoch())) {
+                discarded.add(record);
             } else {
                 reject(
                         record,
@@ -89,9 +89,9 @@ final class TailJoin {
         }
     }
 
-    /** Whether a record behind a gap may have been acknowledged: no newer leader epoch has written since, and no election gave it up. */
+    /** Whether a record after a gap may have been acknowledged: no newer leader epoch has written since, and no election discarded it. */
     boolean isPresent(RecoveredRecord record) {
-        return record.leaderEpoch() >= newestEpoch && !givenUp.isBehindGap(record.leaderEpoch());
+        return record.leaderEpoch() >= newestEpoch && !discarded.isBehindGap(record.leaderEpoch());
     }
 
     /** Offset of the record's first batch that is not in the tail; its end if all of it is. */
@@ -110,8 +110,8 @@ final class TailJoin {
         if (record.endOffset() <= tail.committedEndOffset()) {
             return true;
         }
-        if (givenUp.contains(record)) {
-            givenUp.add(record);
+        if (discarded.contains(record)) {
+            discarded.add(record);
             return true;
         }
         if (newestEpoch >= 0 && record.baseOffset() < tail.endOffset()) {

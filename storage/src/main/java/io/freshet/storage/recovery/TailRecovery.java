@@ -17,10 +17,9 @@ import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Turns WAL records back into tails: reads one lane after the other, then joins what the lanes hold of each stream in order of
- * leader epoch and offset ({@link TailJoin}). Records of streams that the quorum does not know are dropped, as are those that an unclean
- * election gave up. What lies behind a gap
- * that a sealed WAL may fill waits in the tail until the stream is opened. Used by one thread, once.
+ * Rebuilds tails from WAL records: reads the lanes in turn, then merges each stream's records by leader epoch and offset
+ * ({@link TailJoin}). Drops records of streams that are unknown to the quorum, and those discarded by an unclean election. Records after a
+ * gap that a sealed WAL may fill are held in the tail until the stream is opened. Used once, by one thread.
  */
 public final class TailRecovery {
     private final StreamMetadata metadata;
@@ -30,7 +29,7 @@ public final class TailRecovery {
     private final RecoverySlabs slabs = new RecoverySlabs();
     private final Map<Long, Optional<StreamState>> states = new HashMap<>();
     private final Map<Long, List<RecoveredRecord>> found = new HashMap<>();
-    private final LeftBehind leftBehind = new LeftBehind();
+    private final DivergedRecords leftBehind = new DivergedRecords();
     private long keptRecords;
     private long keptBytes;
     private long committedRecords;
@@ -52,8 +51,8 @@ public final class TailRecovery {
         return keptBytes;
     }
 
-    /** Records that unclean elections gave up. */
-    public LeftBehind leftBehind() {
+    /** The records discarded by unclean elections. */
+    public DivergedRecords leftBehind() {
         return leftBehind;
     }
 
@@ -123,7 +122,7 @@ public final class TailRecovery {
 
     private void join(StreamState state, List<RecoveredRecord> records) {
         StreamTail tail = new StreamTail(state.streamId(), state.startOffset(), state.endOffset(), memory);
-        TailJoin join = new TailJoin(state, GivenUp.under(state), tail, memory, slabs);
+        TailJoin join = new TailJoin(state, DiscardedRecords.under(state), tail, memory, slabs);
         List<RecoveredRecord> behindGap = join.join(records);
         if (sealedEnds.applyAsLong(state.streamId()) > tail.endOffset()) {
             tail.park(behindGap);

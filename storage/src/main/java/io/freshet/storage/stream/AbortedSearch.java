@@ -47,7 +47,7 @@ final class AbortedSearch {
     }
 
     CompletableFuture<List<AbortedTransaction>> overlapping(long fromOffset, long toOffset) {
-        return Reloading.whileMissing(() -> new Search(fromOffset, toOffset).run());
+        return ManifestRetry.whileMissing(() -> new Search(fromOffset, toOffset).run());
     }
 
     /**

@@ -122,7 +122,7 @@ final class OpenStream implements StreamLog {
                                         .toList()));
         lane = now;
         if (!now.equals(before) && parts.backpressure().isOverloaded(before)) {
-            parts.backpressure().tell(); // who waits for room in the old lane need not any more
+            parts.backpressure().notifyListeners(); // who waits for room in the old lane need not any more
         }
     }
 

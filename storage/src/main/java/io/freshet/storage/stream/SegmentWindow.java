@@ -9,10 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A stream's committed segments, with the part of the manifest that was last asked for kept at hand, so that a sequential
- * reader does not look into the metadata store for each read. A window is used so many times and then read anew, so that
- * segments that were replaced by larger ones are left soon, long before their objects are deleted. The window is replaced
- * whole: safe for use by many threads.
+ * A stream's committed segments. Caches the most recently requested part of the manifest, so that a sequential reader does not query the
+ * metadata store for each read. The window is reloaded after a fixed number of uses, so that readers stop using segments that were merged
+ * into larger ones long before their objects are deleted. Thread-safe, because the window is replaced atomically.
  */
 final class SegmentWindow {
     private static final int WINDOW_SEGMENTS = 64;
@@ -25,7 +24,7 @@ final class SegmentWindow {
     private final long streamId;
     private final StreamMetadata metadata;
     private final AtomicInteger uses = new AtomicInteger();
-    /** Counts what {@link #forget} was told of, so that a look-up under way meanwhile is not kept. */
+    /** Counts the changes reported to {@link #forget}, so that the result of a concurrent lookup is not cached. */
     private final AtomicLong changes = new AtomicLong();
 
     private volatile List<StreamSegment> window = List.of();

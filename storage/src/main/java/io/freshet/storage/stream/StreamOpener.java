@@ -7,7 +7,7 @@ import io.freshet.common.stream.LeaderEras;
 import io.freshet.common.stream.StreamState;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.StreamLog;
-import io.freshet.storage.recovery.GivenUp;
+import io.freshet.storage.recovery.DiscardedRecords;
 import io.freshet.storage.tail.StreamTail;
 import io.freshet.storage.tail.StreamTails.Opening;
 import java.util.Optional;
@@ -26,9 +26,9 @@ public final class StreamOpener {
 
     /** As {@link io.freshet.storage.StreamStorage#open(long, int, SegmentCheckpoint.Source)}. */
     public CompletableFuture<StreamLog> open(long streamId, int leaderEpoch, SegmentCheckpoint.Source source) {
-        Optional<FreshetException> refusal = refusal(parts.metadata().stream(streamId), streamId, leaderEpoch);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+        Optional<FreshetException> rejection = rejection(parts.metadata().stream(streamId), streamId, leaderEpoch);
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
         }
         StreamTail present = parts.tails().get(streamId);
         if (present != null && present.leaderEpoch() > leaderEpoch) {
@@ -42,30 +42,30 @@ public final class StreamOpener {
     }
 
     private CompletableFuture<StreamLog> load(long streamId, int leaderEpoch, SegmentCheckpoint.Source source) {
-        return Reloading.whileMissing(() -> loadOnce(streamId, leaderEpoch, source));
+        return ManifestRetry.whileMissing(() -> loadOnce(streamId, leaderEpoch, source));
     }
 
     private CompletableFuture<StreamLog> loadOnce(long streamId, int leaderEpoch, SegmentCheckpoint.Source source) {
         Optional<StreamState> known = parts.metadata().stream(streamId);
-        Optional<FreshetException> refusal = refusal(known, streamId, leaderEpoch);
-        if (refusal.isPresent() || known.isEmpty()) {
-            return CompletableFuture.failedFuture(refusal.orElseThrow());
+        Optional<FreshetException> rejection = rejection(known, streamId, leaderEpoch);
+        if (rejection.isPresent() || known.isEmpty()) {
+            return CompletableFuture.failedFuture(rejection.orElseThrow());
         }
         StreamState state = known.get();
         Opening opening = suspendedTail(state);
         StreamTail tail = opening.tail();
         tail.trimmed(state.startOffset());
         long openedEnd = tail.committedEndOffset();
-        return Reloading.whileMissing(() -> parts.checkpoints().load(streamId, openedEnd))
+        return ManifestRetry.whileMissing(() -> parts.checkpoints().load(streamId, openedEnd))
                 .thenCompose(checkpoint -> {
-                    GivenUp givenUp = GivenUp.under(state, checkpoint);
-                    if (tail.hasUncommittedBefore(givenUp.newestCommitted(), false)) {
+                    DiscardedRecords discarded = DiscardedRecords.under(state, checkpoint);
+                    if (tail.hasUncommittedBefore(discarded.newestCommitted(), false)) {
                         opening.require();
                         forget(tail, state);
                         return loadOnce(streamId, leaderEpoch, source);
                     }
                     return parts.sealed()
-                            .fill(state, givenUp, opening)
+                            .fill(state, discarded, opening)
                             .thenApply(filled -> activated(leaderEpoch, source, opening, openedEnd, checkpoint));
                 });
     }
@@ -111,7 +111,7 @@ public final class StreamOpener {
         return new StreamTail(state.streamId(), state.startOffset(), state.endOffset(), parts.memory());
     }
 
-    private static Optional<FreshetException> refusal(Optional<StreamState> known, long streamId, int leaderEpoch) {
+    private static Optional<FreshetException> rejection(Optional<StreamState> known, long streamId, int leaderEpoch) {
         if (known.isEmpty()) {
             return Optional.of(new FreshetException(
                     ErrorKind.FENCED,

@@ -120,7 +120,7 @@ final class StreamReads {
                         return orNextSegment(read, segment, maxBytes, endOffset, minOneBatch);
                     }
                     FreshetException cause = FreshetException.of(error);
-                    if (cause.kind() != ErrorKind.MISSING || reloads >= Reloading.MAX_RELOADS) {
+                    if (cause.kind() != ErrorKind.MISSING || reloads >= ManifestRetry.MAX_RELOADS) {
                         return CompletableFuture.<StreamRead>failedFuture(cause);
                     }
                     meters.reloads.increment();
@@ -133,7 +133,7 @@ final class StreamReads {
                 .thenCompose(next -> next);
     }
 
-    /** Looks at the quorum's start offset, which a trim with a lost answer may have moved. */
+    /** Checks the quorum's start offset, which may have been advanced by a trim whose response was lost. */
     private boolean isTrimmed(long offset) {
         metadata.stream(tail.streamId()).ifPresent(state -> tail.trimmed(state.startOffset()));
         return offset < tail.startOffset();

@@ -14,8 +14,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Look-ups by time in one stream: the manifest's greatest timestamps choose the segment, the segment's index the batch; the
- * part behind the last segment is searched in the tail. Safe for use by many threads.
+ * Timestamp lookups in one stream. The maximum timestamps in the manifest select the segment, and the segment's index selects the batch.
+ * Offsets after the last segment are searched in the tail. Thread-safe.
  */
 final class TimestampSearch {
     private static final int SCAN_BYTES = 1 << 20;
@@ -32,7 +32,7 @@ final class TimestampSearch {
 
     CompletableFuture<Optional<Long>> batchAtOrAfter(long timestampMs, long endOffset) {
         long from = tail.startOffset();
-        return Reloading.whileMissing(() -> search(from, timestampMs, endOffset));
+        return ManifestRetry.whileMissing(() -> search(from, timestampMs, endOffset));
     }
 
     private CompletableFuture<Optional<Long>> search(long fromOffset, long timestampMs, long endOffset) {
@@ -63,7 +63,7 @@ final class TimestampSearch {
 
     CompletableFuture<Optional<Long>> batchWithMax(long endOffset) {
         long from = tail.startOffset();
-        return Reloading.whileMissing(() -> max(from, endOffset, -1)).thenCompose(max -> {
+        return ManifestRetry.whileMissing(() -> max(from, endOffset, -1)).thenCompose(max -> {
             if (max < 0) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }

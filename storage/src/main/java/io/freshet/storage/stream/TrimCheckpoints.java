@@ -74,7 +74,8 @@ public final class TrimCheckpoints {
         if (blockEndOffset == 0) {
             return CompletableFuture.completedFuture(partial);
         }
-        return retryIfCorrupt(() -> Reloading.whileMissing(() -> readBlock(last, blockEndOffset)), MAX_READ_ATTEMPTS)
+        return retryIfCorrupt(
+                        () -> ManifestRetry.whileMissing(() -> readBlock(last, blockEndOffset)), MAX_READ_ATTEMPTS)
                 .exceptionally(error -> {
                     LOG.warn(
                             "Failed to read a state block of {}: {}",
@@ -128,7 +129,8 @@ public final class TrimCheckpoints {
      * so that it can still be deleted.
      */
     CompletableFuture<Void> save(long streamId, long endOffset) {
-        return retryIfCorrupt(() -> Reloading.whileMissing(() -> readTrailer(streamId, endOffset)), MAX_READ_ATTEMPTS)
+        return retryIfCorrupt(
+                        () -> ManifestRetry.whileMissing(() -> readTrailer(streamId, endOffset)), MAX_READ_ATTEMPTS)
                 .exceptionally(error -> skip(streamId, requireDamage(error)))
                 .thenCompose(checkpoint -> checkpoint
                         .map(found -> store.put(ObjectKeys.checkpointKey(streamId, endOffset), encode(streamId, found)))

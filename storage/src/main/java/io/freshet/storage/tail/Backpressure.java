@@ -7,9 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Tells whoever feeds the storage to pause, before appends have to be refused, and to go on when uploads have made room. Each
- * lane is looked at for itself. Safe for use by many threads; listeners run on the thread that found the change and must be
- * short.
+ * Notifies writers to pause before appends have to be rejected, and to resume when uploads have freed space. Each lane is evaluated
+ * independently. Thread-safe; listeners run on the thread that detected the change and must return quickly.
  */
 public final class Backpressure {
     private static final double PAUSE_LOAD = 0.9;
@@ -42,7 +41,7 @@ public final class Backpressure {
         return overloaded[lane.index()].get();
     }
 
-    /** {@code listener} is told after each change of any lane, and by {@link #tell}, whether one is overloaded now. */
+    /** {@code listener} receives whether any lane is overloaded, after each change of a lane and on {@link #notifyListeners}. */
     public void addListener(Consumer<Boolean> listener) {
         listeners.add(listener);
     }
@@ -61,12 +60,12 @@ public final class Backpressure {
         boolean hasChanged = (load >= PAUSE_LOAD && state.compareAndSet(false, true))
                 || (load < RESUME_LOAD && state.compareAndSet(true, false));
         if (hasChanged) {
-            tell();
+            notifyListeners();
         }
     }
 
-    /** Tells the listeners again: what some caller waits for may have changed although no lane has. */
-    public void tell() {
+    /** Notifies the listeners again, because the condition that a caller waits for can change even if no lane does. */
+    public void notifyListeners() {
         boolean any = isOverloaded();
         listeners.forEach(listener -> listener.accept(any));
     }

@@ -52,7 +52,7 @@ public final class BatchSlices {
         return endOffset;
     }
 
-    /** Greatest timestamp of the batches, −1 if there is none. */
+    /** The maximum timestamp of the batches, −1 if there is none. */
     public static long maxTimestampMs(ByteBuffer batches) {
         long max = -1;
         for (int p = batches.position(); hasBatch(batches, p); p += BatchHeader.sizeBytes(batches, p)) {
@@ -62,8 +62,8 @@ public final class BatchSlices {
     }
 
     /**
-     * Base offset of the first batch that ends after {@code fromOffset}, begins below {@code endOffset}, and whose greatest
-     * timestamp is at least {@code timestampMs}.
+     * Base offset of the first batch that ends after {@code fromOffset}, begins below {@code endOffset}, and whose maximum timestamp is at
+     * least {@code timestampMs}.
      */
     public static OptionalLong batchAtOrAfterTimestamp(
             ByteBuffer batches, long fromOffset, long endOffset, long timestampMs) {

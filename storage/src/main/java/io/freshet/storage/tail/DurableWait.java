@@ -12,24 +12,24 @@ final class DurableWait {
 
     /** Completes when {@link #reached} or {@link #end} is called; the caller looks at the offsets again after this call. */
     CompletableFuture<Boolean> until(long offset) {
-        Waiting asked = new Waiting(offset, new CompletableFuture<>());
-        waiting = asked;
-        return asked.reached();
+        Waiting requested = new Waiting(offset, new CompletableFuture<>());
+        waiting = requested;
+        return requested.reached();
     }
 
     /** The stream is durable up to {@code offset}. */
     void reached(long offset) {
-        Waiting asked = waiting;
-        if (asked != null && asked.offset() <= offset) {
+        Waiting requested = waiting;
+        if (requested != null && requested.offset() <= offset) {
             end(true);
         }
     }
 
     void end(boolean isDurable) {
-        Waiting asked = waiting;
-        if (asked != null) {
+        Waiting requested = waiting;
+        if (requested != null) {
             waiting = null;
-            asked.reached().complete(isDurable);
+            requested.reached().complete(isDurable);
         }
     }
 }

@@ -7,18 +7,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands one stream's entries to its lanes in an order that leaves no hole: all that are not durable yet are in one lane at any
- * time. An entry for another lane, and everything behind it, is held back until the last one of the present lane has been
- * answered; the thread that brings that answer hands the held ones over. Nobody waits.
+ * Submits a stream's entries to its lanes in an order that leaves no gap: all in-flight entries are in the same lane at any time. An entry
+ * for another lane, and all later entries, are held until the current lane has completed its last entry. The thread that completes it
+ * submits the held entries, so no thread blocks.
  *
- * <p>Fields are guarded by the stream's lock unless they are atomic or volatile; lanes are called without it, as they may
- * answer at once.
+ * <p>Fields are guarded by the stream's lock unless they are atomic or volatile. Lanes are called without the lock, because they may
+ * complete an entry synchronously.
  */
 final class HandOver {
     private final Object lock;
     private final ArrayDeque<TailEntry> held = new ArrayDeque<>(0);
     /** Entries that were handed over and whose completion has not returned yet. */
-    private final AtomicInteger unanswered = new AtomicInteger();
+    private final AtomicInteger pending = new AtomicInteger();
 
     /** Whether anything is, or is just being taken from, {@link #held}. */
     private volatile boolean isHolding;
@@ -40,9 +40,9 @@ final class HandOver {
      */
     boolean isDirect(TailEntry entry) {
         WalLane target = entry.lane();
-        if (!isHolding && (target.equals(lane) || unanswered.get() == 0)) {
+        if (!isHolding && (target.equals(lane) || pending.get() == 0)) {
             lane = target;
-            unanswered.incrementAndGet();
+            pending.incrementAndGet();
             return true;
         }
         held.add(entry);
@@ -52,17 +52,17 @@ final class HandOver {
 
     /** Whether the stream's oldest entry that is not durable has been handed over. The caller holds the lock. */
     boolean isHandedOver(TailEntry oldest) {
-        return unanswered.get() > 0 && !oldest.equals(held.peek());
+        return pending.get() > 0 && !oldest.equals(held.peek());
     }
 
-    /** The lane refused an entry that was to be handed over directly. */
+    /** Called when the lane rejects an entry that was submitted directly. */
     void takenBack() {
-        unanswered.decrementAndGet();
+        pending.decrementAndGet();
     }
 
-    /** An entry was answered and its completion has returned. Called by the lane's thread. */
-    void answered() {
-        if (unanswered.decrementAndGet() == 0 && isHolding) {
+    /** Called on the lane's thread after an entry's completion callback has returned. */
+    void onResponse() {
+        if (pending.decrementAndGet() == 0 && isHolding) {
             drain();
         }
     }
@@ -73,9 +73,9 @@ final class HandOver {
         cancelCause = cause;
     }
 
-    /** The lane refused a held entry: it fails in its order. The caller holds the lock, within {@link #drain()}. */
+    /** Called when the lane rejects a held entry, which then fails in order. The caller holds the lock, within {@link #drain()}. */
     void putBack(TailEntry entry, FreshetException cause) {
-        unanswered.decrementAndGet();
+        pending.decrementAndGet();
         held.addFirst(entry);
         cancelHeld(cause);
     }
@@ -111,7 +111,7 @@ final class HandOver {
 
     private boolean mustWait(TailEntry next, boolean isCancelled) {
         boolean follows = !isCancelled && next.lane().equals(lane);
-        return !follows && unanswered.get() > 0;
+        return !follows && pending.get() > 0;
     }
 
     private void take(TailEntry next, boolean isCancelled) {
@@ -120,7 +120,7 @@ final class HandOver {
             cancelledCount--;
         } else {
             lane = next.lane();
-            unanswered.incrementAndGet();
+            pending.incrementAndGet();
         }
     }
 }

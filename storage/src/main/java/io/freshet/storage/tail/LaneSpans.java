@@ -28,7 +28,7 @@ final class LaneSpans {
         }
     }
 
-    /** Nobody asks for offsets below {@code offset} any more. */
+    /** Offsets below {@code offset} will no longer be looked up. */
     void forgetBelow(long offset) {
         while (spans.size() > 1 && spans.get(1).startOffset() <= offset) {
             spans.remove(0);

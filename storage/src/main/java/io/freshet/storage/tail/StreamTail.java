@@ -91,9 +91,9 @@ public final class StreamTail {
         return access.source();
     }
 
-    /** Why appends are refused; empty while they are accepted. */
-    public Optional<FreshetException> refusal() {
-        return access.refusal();
+    /** The reason why appends are rejected; empty while they are accepted. */
+    public Optional<FreshetException> rejection() {
+        return access.rejection();
     }
 
     // ---- opening and closing
@@ -136,7 +136,7 @@ public final class StreamTail {
         access.laneRenewed(lane);
     }
 
-    /** The owner left: appends are refused (FENCED), what is durable is still uploaded. */
+    /** Ends the ownership. Appends fail with FENCED, but durable records are still uploaded. */
     public synchronized void close() {
         access.close();
     }
@@ -146,19 +146,19 @@ public final class StreamTail {
         return access.isOver() && endOffset <= committedEndOffset && !parked.isAny();
     }
 
-    /** No new upload until the stream is opened again; appends are refused with {@code reason}. The data is kept. */
+    /** Starts no new upload until the stream is reopened, and rejects appends with {@code reason}. The data is kept. */
     public synchronized void stopUploads(FreshetException reason) {
-        access.refuse(reason);
+        access.reject(reason);
         access.forgetSource();
         plannedEndOffset = committedEndOffset;
     }
 
-    /** Refuses appends from now on with {@code reason}; what is durable may still be uploaded. */
-    public synchronized void refuse(FreshetException reason) {
-        access.refuse(reason);
+    /** Rejects further appends with {@code reason}. Durable records may still be uploaded. */
+    public synchronized void reject(FreshetException reason) {
+        access.reject(reason);
     }
 
-    /** Refuses appends with {@code reason} and forgets all that is not committed: it will never be uploaded. */
+    /** Rejects appends with {@code reason} and drops all uncommitted records, which will never be uploaded. */
     private void dropUncommitted(FreshetException reason) {
         List<TailEntry> dropped;
         synchronized (this) {
@@ -210,9 +210,9 @@ public final class StreamTail {
     // ---- append and its completion
 
     /**
-     * Adds the append and hands it to {@code lane}, at once or when the lane used before has answered what it has. Throws, and
-     * takes nothing, if the owner is not {@code epoch} or refused (FENCED, UNAVAILABLE), there is no room (THROTTLED), or the
-     * offsets do not follow or the append is too large (INVALID).
+     * Adds the append and submits it to {@code lane}, either immediately or once the previous lane has completed its entries. Throws
+     * without retaining anything if {@code epoch} is not the owner's or appends are being rejected (FENCED, UNAVAILABLE), if there is no
+     * space (THROTTLED), or if the offsets are not contiguous or the append is too large (INVALID).
      */
     public void append(StreamAppend append, int epoch, WalLane lane) {
         TailEntry entry;
@@ -279,9 +279,9 @@ public final class StreamTail {
         return true;
     }
 
-    /** The entry was answered, and who appended it has been told. Called by the WAL lane's thread. */
-    void answered() {
-        handOver.answered();
+    /** Called on the WAL lane's thread after an entry has completed and its appender has been notified. */
+    void onResponse() {
+        handOver.onResponse();
     }
 
     /** Called by the WAL lane's thread: this entry, and all behind it, never will be durable. */
@@ -314,7 +314,7 @@ public final class StreamTail {
     private void failFrom(long offset, FreshetException reason, FreshetException cause) {
         List<TailEntry> dropped;
         synchronized (this) {
-            access.refuse(reason);
+            access.reject(reason);
             access.forgetSource();
             dropped = removeBehind(Math.min(offset, endOffset));
             handOver.cancelHeld(cause);
@@ -410,9 +410,9 @@ public final class StreamTail {
     }
 
     /**
-     * Whether something in this tail that is not committed was written under a leader epoch older than {@code leaderEpoch}.
+     * Whether this tail has uncommitted records from a leader epoch older than {@code leaderEpoch}.
      *
-     * @param ownLanesOnly leaves out what lies in sealed WALs of the quorum
+     * @param ownLanesOnly whether to ignore records stored in the quorum's sealed WALs
      */
     public synchronized boolean hasUncommittedBefore(int leaderEpoch, boolean ownLanesOnly) {
         int index = entries.indexEndingAfter(committedEndOffset);
@@ -440,7 +440,7 @@ public final class StreamTail {
 
     // ---- upload
 
-    /** End of what uploads under way will commit; a new upload begins here. */
+    /** The end offset that the uploads in progress will commit, at which the next upload starts. */
     public synchronized long plannedEndOffset() {
         return plannedEndOffset;
     }
@@ -575,22 +575,19 @@ public final class StreamTail {
         return entries.count() > 0 ? entries.get(0).baseOffset() : endOffset;
     }
 
-    /**
-     * As {@link io.freshet.storage.StreamLog#read}; null if {@code offset} is not in memory. Pieces are slices by reference.
-     */
+    /** As {@link io.freshet.storage.StreamLog#read}; null if {@code offset} is not in memory. Returns slices without copying. */
     public @Nullable StreamRead read(long offset, int maxBytes, long toOffset, boolean minOneBatch) {
         return reads.read(offset, maxBytes, toOffset, minOneBatch);
     }
 
     /**
-     * Base offset of the first batch in memory, in {@code [fromOffset, toOffset)}, whose greatest timestamp is at least
-     * {@code timestampMs}.
+     * Base offset of the first batch in memory, in {@code [fromOffset, toOffset)}, whose maximum timestamp is at least {@code timestampMs}.
      */
     public OptionalLong batchAtOrAfterTimestamp(long fromOffset, long toOffset, long timestampMs) {
         return reads.batchAtOrAfterTimestamp(fromOffset, toOffset, timestampMs);
     }
 
-    /** Greatest timestamp of the batches in memory in {@code [fromOffset, toOffset)}, −1 if there is none. */
+    /** The maximum timestamp of the batches in memory in {@code [fromOffset, toOffset)}, −1 if there is none. */
     public long maxTimestampMs(long fromOffset, long toOffset) {
         return reads.maxTimestampMs(fromOffset, toOffset);
     }

@@ -62,7 +62,7 @@ public final class StreamTails {
         }
     }
 
-    /** As {@link #drop}, but only a recovered tail that nobody has begun to open. */
+    /** Like {@link #drop}, but only for a recovered tail that no caller has started to open. */
     public void dropUnclaimed(StreamTail tail, FreshetException reason) {
         boolean[] isDropped = {false};
         tails.computeIfPresent(tail.streamId(), (id, present) -> {

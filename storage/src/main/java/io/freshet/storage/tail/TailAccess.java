@@ -15,11 +15,11 @@ final class TailAccess {
     private final long streamId;
     private volatile int leaderEpoch = -1;
     private volatile SegmentCheckpoint.@Nullable Source source;
-    private volatile @Nullable FreshetException refusal;
+    private volatile @Nullable FreshetException rejection;
     private boolean closed;
     private boolean isClaimed;
     private long openings;
-    /** Set when a lane could not say whether it holds the stream's last entries: until its recovery, or until it holds nothing. */
+    /** Set if it is unknown whether a lane holds the stream's last entries, until the lane is recovered or empty. */
     private @Nullable FreshetException laneFailure;
 
     private @Nullable WalLane failedLane;
@@ -36,8 +36,8 @@ final class TailAccess {
         return source;
     }
 
-    Optional<FreshetException> refusal() {
-        return Optional.ofNullable(refusal);
+    Optional<FreshetException> rejection() {
+        return Optional.ofNullable(rejection);
     }
 
     boolean isClaimed() {
@@ -68,7 +68,7 @@ final class TailAccess {
 
     void activate(int newLeaderEpoch, SegmentCheckpoint.Source newSource) {
         leaderEpoch = newLeaderEpoch;
-        refusal = laneFailure;
+        rejection = laneFailure;
         source = newSource;
     }
 
@@ -89,26 +89,26 @@ final class TailAccess {
         }
         laneFailure = null;
         failedLane = null;
-        if (source != null && failure.equals(refusal)) {
-            refusal = null;
+        if (source != null && failure.equals(rejection)) {
+            rejection = null;
         }
     }
 
     void close() {
         closed = true;
-        refuse(new FreshetException(
+        reject(new FreshetException(
                 ErrorKind.FENCED, "Stream " + streamId + " was closed by its owner; refresh the leader metadata"));
     }
 
-    /** Whether the owner left, and no lane may hold what nobody knows of. */
+    /** Whether the owner has left and no lane can hold entries with an unknown outcome. */
     boolean isOver() {
         return closed && laneFailure == null;
     }
 
-    void refuse(FreshetException reason) {
-        FreshetException present = refusal;
+    void reject(FreshetException reason) {
+        FreshetException present = rejection;
         if (present == null || present.kind() != ErrorKind.FENCED) {
-            refusal = reason;
+            rejection = reason;
         }
     }
 
@@ -117,13 +117,13 @@ final class TailAccess {
         source = null;
     }
 
-    /** Refuses appends whatever the reason was before, and seals nothing any more. */
+    /** Rejects appends, overriding any earlier reason, and stops sealing segments. */
     void stop(FreshetException reason) {
-        refusal = reason;
+        rejection = reason;
         source = null;
     }
 
-    /** Throws FENCED for another owner's epoch, or the reason of a refusal. */
+    /** Throws FENCED for another owner's epoch, or the rejection reason if there is one. */
     void check(int epoch) {
         if (epoch != leaderEpoch) {
             throw new FreshetException(
@@ -131,7 +131,7 @@ final class TailAccess {
                     "Stream " + streamId + " is open with leader epoch " + leaderEpoch + ", no longer " + epoch
                             + "; refresh the leader metadata");
         }
-        FreshetException reason = refusal;
+        FreshetException reason = rejection;
         if (reason != null) {
             throw new FreshetException(
                     reason.kind(), "Stream " + streamId + " does not accept appends: " + reason.getMessage(), reason);

@@ -12,9 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append in the tail, and its node in the WAL's queue. The tail holds one reference on the bytes until the entry is
- * evicted or dropped, the WAL another until it has answered. Fields below are written by the WAL lane's thread before it
- * advances the stream's durable end, and read only by those who saw that advance.
+ * One append in the tail, and its node in the WAL's queue. The tail holds one reference on the bytes until the entry is evicted or dropped,
+ * and the WAL holds another until it has completed the entry. Fields below are written by the WAL lane's thread before it advances the
+ * stream's durable end, and read only by threads that observed that advance.
  */
 final class TailEntry implements WalEntry {
     /** Heap cost of an entry besides its bytes: this object (64), a slab's handle (24), its place in the deque (up to 16), and some reserve. */
@@ -113,7 +113,7 @@ final class TailEntry implements WalEntry {
         return maxTimestampMs;
     }
 
-    /** Payload and overhead: what this entry takes by itself, whatever memory it shares with others. */
+    /** The payload and overhead of this entry alone, regardless of memory that it shares with other entries. */
     long accountedBytes() {
         return (long) bytes.sizeBytes() + overheadBytes();
     }
@@ -124,7 +124,7 @@ final class TailEntry implements WalEntry {
     }
 
     private int overheadBytes() {
-        return bytes instanceof TailSlabs.Piece ? OVERHEAD_BYTES : OVERHEAD_BYTES + HANDLE_BYTES;
+        return bytes instanceof TailSlabs.Chunk ? OVERHEAD_BYTES : OVERHEAD_BYTES + HANDLE_BYTES;
     }
 
     /** Place in the WAL; −1 until durable, and if an upload made it durable instead. */
@@ -176,7 +176,7 @@ final class TailEntry implements WalEntry {
         if (waiting != null) {
             waiting.completed(isKept ? null : forgotten());
         }
-        tail.answered();
+        tail.onResponse();
     }
 
     /** The entry was committed while it waited for the WAL, whose response no longer matters. Called by the WAL lane's thread. */
@@ -189,11 +189,11 @@ final class TailEntry implements WalEntry {
         if (waiting != null) {
             waiting.completed(isKept ? null : forgotten());
         }
-        tail.answered();
+        tail.onResponse();
     }
 
     private void releaseUploaded() {
-        lane().uploadedAnswered(this);
+        lane().uploadedCompleted(this);
         bytes.release();
     }
 
@@ -212,10 +212,10 @@ final class TailEntry implements WalEntry {
         }
         tail.failed(this, cause);
         end(cause);
-        tail.answered();
+        tail.onResponse();
     }
 
-    /** Gives back what the entry took for its way and tells its owner. */
+    /** Releases the resources that the entry held while in flight and notifies its owner. */
     void end(FreshetException cause) {
         StreamAppend waiting = append;
         append = null;

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Byte budget of all streams' tails. What is charged is memory, not payload: each entry its objects, and each piece of memory
- * that entries refer to (a request's frame, a slab of small batches) its whole size from its first entry to its last.
- * Committed entries are kept while there is room and evicted oldest commit first; uncommitted ones are never evicted:
- * admission bounds them ({@link WalLane}). Safe for use by many threads; one at a time evicts.
+ * Byte budget of all streams' tails. It accounts for memory rather than payload: the objects of each entry, and the full size of each
+ * buffer (a request frame or a slab of small batches) for as long as any entry refers to it. Committed entries are kept while there is room
+ * and evicted oldest commit first; uncommitted ones are never evicted: admission bounds them ({@link WalLane}). Thread-safe; one thread
+ * evicts at a time.
  */
 public final class TailMemory {
     /** Payloads up to this size are packed together with others. */
@@ -114,7 +114,7 @@ public final class TailMemory {
     /** A committed entry has left its tail. */
     void dropped(TailEntry entry) {
         BackingMemory backing = entry.bytes().backing();
-        heldBytes.addAndGet(-entry.unsharedBytes() - (backing == null ? 0 : backing.letGo()));
+        heldBytes.addAndGet(-entry.unsharedBytes() - (backing == null ? 0 : backing.releaseHolder()));
     }
 
     void droppedUncommitted(TailEntry entry) {

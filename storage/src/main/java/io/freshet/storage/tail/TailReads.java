@@ -24,7 +24,7 @@ final class TailReads {
     /** As {@link StreamTail#read}. */
     @Nullable
     StreamRead read(long offset, int maxBytes, long toOffset, boolean minOneBatch) {
-        List<SharedBytes> pieces = new ArrayList<>();
+        List<SharedBytes> chunks = new ArrayList<>();
         long first = -1;
         long last = -1;
         synchronized (tail) {
@@ -40,7 +40,7 @@ final class TailReads {
                 int size = entry.payloadSizeBytes();
                 boolean whole = entry.baseOffset() >= offset && entry.endOffset() <= toOffset && size <= left;
                 if (whole) {
-                    pieces.add(entry.bytes().retain());
+                    chunks.add(entry.bytes().retain());
                     first = first < 0 ? entry.baseOffset() : first;
                     last = entry.endOffset();
                     left -= size;
@@ -48,9 +48,9 @@ final class TailReads {
                 }
                 ByteBuffer view = entry.payload();
                 int from = BatchSlices.positionEndingAfter(view, offset);
-                int to = BatchSlices.endPosition(view, from, left, toOffset, minOneBatch && pieces.isEmpty());
+                int to = BatchSlices.endPosition(view, from, left, toOffset, minOneBatch && chunks.isEmpty());
                 if (to > from) {
-                    pieces.add(entry.bytes().retainedSlice(from - view.position(), to - from));
+                    chunks.add(entry.bytes().retainedSlice(from - view.position(), to - from));
                     first = first < 0 ? view.getLong(from) : first;
                     last = BatchSlices.lastEndOffset(view, from, to);
                     left -= to - from;
@@ -60,7 +60,7 @@ final class TailReads {
                 }
             }
         }
-        return pieces.isEmpty() ? StreamRead.EMPTY : new StreamRead(pieces, first, last);
+        return chunks.isEmpty() ? StreamRead.EMPTY : new StreamRead(chunks, first, last);
     }
 
     /** As {@link StreamTail#forEachBatch}. */

@@ -10,15 +10,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps copies of small batches packed together outside of the heap, where a slice of the request would cost several times
- * its size in handles, or keep a large request from being freed. A slab is used again once the last of its pieces is
- * released. The slab being filled and the idle ones are guarded by this object's lock; bytes are copied outside it.
+ * Packs copies of small batches into off-heap slabs, for cases where a slice of the request would cost several times its size in handles or
+ * keep a large request from being freed. A slab is reused once its last chunk is released. The current slab and the idle ones are guarded
+ * by this object's lock; bytes are copied outside it.
  */
 final class TailSlabs {
     static final int SLAB_BYTES = 256 << 10;
     /** A copy of so little costs less than the handles of a slice. */
     static final int ALWAYS_COPIED_BYTES = 1024;
-    /** Pieces up to this size are copied out of memory that is several times larger. */
+    /** Chunks up to this size are copied if their backing buffer is several times larger. */
     static final int COPIED_BYTES = 4096;
 
     private static final int PINNED_TIMES = 4;
@@ -37,9 +37,9 @@ final class TailSlabs {
 
     /** A copy with {@code references} references; {@code source} is read to its limit. */
     SharedBytes copy(ByteBuffer source, int references) {
-        SharedBytes piece = reserve(source.remaining(), references);
-        piece.view().put(source);
-        return piece;
+        SharedBytes chunk = reserve(source.remaining(), references);
+        chunk.view().put(source);
+        return chunk;
     }
 
     private synchronized SharedBytes reserve(int length, int references) {
@@ -55,9 +55,9 @@ final class TailSlabs {
             }
         }
         slab.references.addAndGet(references);
-        SharedBytes piece = new Piece(slab, slab.used, length);
+        SharedBytes chunk = new Chunk(slab, slab.used, length);
         slab.used += length;
-        return piece;
+        return chunk;
     }
 
     /** Memory kept for slabs to come. */
@@ -77,7 +77,7 @@ final class TailSlabs {
         idleCount = idle.size();
     }
 
-    /** Some memory, and how many references there are on pieces of it, besides the one of whoever fills it. */
+    /** A buffer and the number of references to its chunks, in addition to the reference held while it is being filled. */
     final class Slab {
         private final ByteBuffer memory;
         private final BackingMemory backing = new BackingMemory(SLAB_BYTES);
@@ -106,8 +106,8 @@ final class TailSlabs {
     }
 
     /** One batch's bytes in a slab. */
-    record Piece(Slab slab, int position, int lengthBytes) implements SharedBytes {
-        Piece {
+    record Chunk(Slab slab, int position, int lengthBytes) implements SharedBytes {
+        Chunk {
             Objects.checkFromIndexSize(position, lengthBytes, SLAB_BYTES);
         }
 

@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of this broker's WAL lanes and the room that uncommitted appends may take: in the lane, and in the memory that all lanes
- * share. Appends beyond it are refused (THROTTLED), so that the lane never fills up with entries that an upload would have to
- * wait for; memory may be exceeded by the last one's frame or slab. Safe for use by many threads.
+ * One of this broker's WAL lanes, with the limits on uncommitted appends in the lane and in the memory that all lanes share. Appends beyond
+ * the limits fail with THROTTLED, so that the lane never fills up with entries that an upload would have to wait for. The frame or slab of
+ * the last append may exceed the memory limit. Thread-safe.
  */
 public final class WalLane {
-    /** Share of the lane that may be in use before appends are refused; the rest absorbs padding and ring wrap. */
+    /** The fraction of the lane that may be in use before appends are rejected; the rest absorbs padding and ring wrap. */
     private static final double WAL_LIMIT = 0.85;
 
     /** Appends wait through a shorter outage of the WAL's stores. */
@@ -28,7 +28,7 @@ public final class WalLane {
     private final Optional<WalReopener> reopener;
     private final TailMemory memory;
     private final AtomicLong inFlightBytes = new AtomicLong();
-    /** Entries admitted and not answered yet. */
+    /** The number of entries that are admitted but not yet completed. */
     private final AtomicLong inFlightCount = new AtomicLong();
 
     /** Those of them that an upload has made durable instead. */
@@ -98,8 +98,8 @@ public final class WalLane {
         return reopener;
     }
 
-    /** Whether a failed lane has told all who waited: none of its streams learns of another durable record. */
-    public boolean hasAnsweredAll() {
+    /** Whether a failed lane has completed all pending entries, so that it will report no more durable records to its streams. */
+    public boolean hasCompletedAll() {
         return inFlightCount.get() == 0;
     }
 
@@ -121,7 +121,7 @@ public final class WalLane {
         last.close();
     }
 
-    /** Bytes of the lane that are in use or promised to entries on their way. */
+    /** The bytes of the lane that are in use or reserved for in-flight entries. */
     public long usedBytes() {
         return wal.usedBytes() + inFlightBytes.get();
     }
@@ -131,7 +131,7 @@ public final class WalLane {
         return (double) usedBytes() / wal.capacityBytes();
     }
 
-    /** Share of the room for uncommitted bytes that is in use: 1 and more means that appends are refused. */
+    /** The fraction of the room for uncommitted bytes that is in use: 1 and more means that appends are rejected. */
     public double load() {
         double walLoad = usedShare() / WAL_LIMIT;
         double memoryLoad = (double) memory.takenBytes() / memory.limitBytes();
@@ -139,11 +139,11 @@ public final class WalLane {
     }
 
     /**
-     * Fails with THROTTLED if {@code sizeBytes} more do not fit now, with INVALID if they never will, and as the lane did if it
-     * has failed. An entry that was admitted must be told of to {@link #durable} or {@link #failed}.
+     * Fails with THROTTLED if another {@code sizeBytes} do not currently fit, with INVALID if they never will, and with the lane's error if
+     * it has failed. Every admitted entry must be reported to {@link #durable} or {@link #failed}.
      */
     void admit(long streamId, int sizeBytes) {
-        inFlightCount.incrementAndGet(); // before the look at the WAL: it is not replaced under an entry on its way
+        inFlightCount.incrementAndGet(); // before checking the WAL, so that it is not replaced under this entry
         boolean isAdmitted = false;
         try {
             checkWorks(streamId);
@@ -177,10 +177,9 @@ public final class WalLane {
     }
 
     /**
-     * Counts the append's own bytes. What they keep in memory besides, the frame that they lie in or a slab begun for their copy,
-     * is charged once they are in: of the appends that pass at the same time, each may take the tail beyond its limit by its
-     * frame or slab and {@link TailEntry#HANDLE_BYTES}; the next one is refused. To ask for the whole frame here would shut out
-     * for good appends whose frame is larger than the tail.
+     * Counts only the append's own bytes. The frame that contains them, or a slab started for their copy, is charged after admission. Each
+     * concurrent append may therefore exceed the tail's limit by its frame or slab plus {@link TailEntry#HANDLE_BYTES}, and the next one is
+     * rejected. Requiring space for the whole frame would permanently reject appends whose frame is larger than the tail.
      */
     private void checkRoom(long streamId, int sizeBytes) {
         long bytes = (long) sizeBytes + TailEntry.OVERHEAD_BYTES;
@@ -219,7 +218,7 @@ public final class WalLane {
     }
 
     /** The WAL has responded to such an entry. */
-    void uploadedAnswered(TailEntry entry) {
+    void uploadedCompleted(TailEntry entry) {
         durable(entry);
         uploadedCount.decrementAndGet();
     }

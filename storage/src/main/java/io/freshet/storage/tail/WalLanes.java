@@ -6,7 +6,7 @@ import io.freshet.common.FreshetException;
 import java.util.List;
 import java.util.Optional;
 
-/** The WAL lanes of one broker; the first is the one that streams use unless told otherwise. Immutable. */
+/** The WAL lanes of one broker; the first is the default for streams. Immutable. */
 public final class WalLanes {
     private final List<WalLane> lanes;
 
@@ -33,11 +33,11 @@ public final class WalLanes {
 
     /** The load of the fullest lane. */
     public double load() {
-        double greatest = 0;
+        double max = 0;
         for (WalLane lane : lanes) {
-            greatest = Math.max(greatest, lane.load());
+            max = Math.max(max, lane.load());
         }
-        return greatest;
+        return max;
     }
 
     /** Room of the smallest lane, in bytes. */

@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Object ids from ranges that are reserved ahead, so that an upload needs no extra round trip. Guarded by this object's
- * lock; waiting uploads are answered outside it, first come first served.
+ * Object ids from ranges that are reserved ahead, so that an upload needs no extra round trip. Guarded by this object's lock; the futures
+ * of waiting uploads are completed outside it, in FIFO order.
  */
 final class ObjectIds {
     private static final int RANGE_IDS = 256;

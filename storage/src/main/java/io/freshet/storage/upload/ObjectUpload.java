@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One object on its way: encoded and put by {@link #put()}, then made part of the manifests by {@link #commit}. Both are
- * repeated until they succeed, under the same id as long as the object is young, so that a lost answer does no harm. Used by one round; its steps follow
- * each other.
+ * The upload of one object: {@link #put()} encodes and writes it, and {@link #commit} adds it to the manifests. Both are retried until they
+ * succeed, under the same id while the object is recent, so a lost response is harmless. Used by one round, whose steps are sequential.
  */
 final class ObjectUpload {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectUpload.class);
@@ -75,26 +74,26 @@ final class ObjectUpload {
     }
 
     /**
-     * A commit that had to wait for the quorum for long has its object written anew, under another id: by then a sweeper may
-     * have taken the old one for an orphan, and its deletion may be under way.
+     * If a commit has waited too long for the quorum, the object is rewritten under a new id, because a sweeper may already be deleting the
+     * old one as an orphan.
      */
     private CompletableFuture<Set<Long>> commitOnce() {
         long ageNanos = parts.storage().clock().nanoTime() - lastPutNanos;
         boolean isFresh = ageNanos < parts.config().orphanGraceMs() * 1_000_000L / 2;
         CompletableFuture<Void> written = isFresh
                 ? CompletableFuture.completedFuture(null)
-                : ids.next().thenComposeAsync(this::putAnew, parts.storage().executor());
+                : ids.next().thenComposeAsync(this::putAgain, parts.storage().executor());
         return written.thenCompose(nothing -> commit.isEmpty()
                 ? CompletableFuture.completedFuture(Set.of())
                 : parts.storage().metadata().commitObject(commit.get()));
     }
 
-    private CompletableFuture<Void> putAnew(long objectId) {
+    private CompletableFuture<Void> putAgain(long objectId) {
         Optional<EncodedObject> encoded = prepare(objectId);
         return encoded.isEmpty() ? CompletableFuture.completedFuture(null) : putOnce(encoded.get());
     }
 
-    /** Encodes the object and its commit under {@code objectId}; empty if nothing sound is left. */
+    /** Encodes the object and its commit under {@code objectId}; empty if no valid data remains. */
     private Optional<EncodedObject> prepare(long objectId) {
         Optional<EncodedObject> encoded = encode(objectId);
         commit = encoded.map(object -> new ObjectCommit(
@@ -125,11 +124,11 @@ final class ObjectUpload {
         } catch (FreshetException e) {
             LOG.error("Failed to encode object {}; searching for the stream to exclude", objectId, e);
         }
-        List<SegmentRun> sound = new ArrayList<>();
+        List<SegmentRun> intact = new ArrayList<>();
         for (SegmentRun run : runs) {
             try {
                 encodeAll(objectId, List.of(run));
-                sound.add(run);
+                intact.add(run);
             } catch (FreshetException e) {
                 run.run().release();
                 run.tail()
@@ -145,8 +144,8 @@ final class ObjectUpload {
                         e);
             }
         }
-        runs = sound;
-        return sound.isEmpty() ? Optional.empty() : Optional.of(encodeAll(objectId, sound));
+        runs = intact;
+        return intact.isEmpty() ? Optional.empty() : Optional.of(encodeAll(objectId, intact));
     }
 
     private EncodedObject encodeAll(long objectId, List<SegmentRun> contents) {
@@ -158,7 +157,7 @@ final class ObjectUpload {
         return encoder.finish();
     }
 
-    /** Completes when the quorum has answered and the tails know. Fails with FENCED if this broker's registration is old. */
+    /** Completes when the quorum has responded and the tails are updated. Fails with FENCED if this broker's registration is stale. */
     CompletableFuture<Void> commit() {
         if (commit.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -171,12 +170,12 @@ final class ObjectUpload {
     }
 
     /** A tail learns of the commit when its appends are durable, which they already are unless a lane has an outage. */
-    private CompletableFuture<Void> acknowledged(Set<Long> refused) {
+    private CompletableFuture<Void> acknowledged(Set<Long> rejected) {
         List<SegmentRun> accepted = runs.stream()
-                .filter(run -> !refused.contains(run.tail().streamId()) || wasCommittedBefore(run))
+                .filter(run -> !rejected.contains(run.tail().streamId()) || wasCommittedBefore(run))
                 .toList();
         if (!WaitingAppends.existIn(accepted)) {
-            committed(refused);
+            committed(rejected);
             return CompletableFuture.completedFuture(null);
         }
         // No WAL has these appends, so a restored quorum finds them only through the commit.
@@ -188,7 +187,7 @@ final class ObjectUpload {
                         mirrored -> WaitingAppends.acknowledge(
                                 accepted, parts.storage().scheduler()),
                         parts.storage().executor())
-                .thenRunAsync(() -> committed(refused), parts.storage().executor());
+                .thenRunAsync(() -> committed(rejected), parts.storage().executor());
     }
 
     private boolean wasCommittedBefore(SegmentRun run) {
@@ -198,11 +197,11 @@ final class ObjectUpload {
                 .isPresent();
     }
 
-    private void committed(Set<Long> refused) {
+    private void committed(Set<Long> rejected) {
         for (SegmentRun run : runs) {
-            if (refused.contains(run.tail().streamId())) {
-                meters.refusedSegments.increment();
-                refused(run);
+            if (rejected.contains(run.tail().streamId())) {
+                meters.rejectedSegments.increment();
+                rejected(run);
             } else {
                 meters.segments.increment();
                 run.tail().committed(run.run().endOffset());
@@ -212,7 +211,7 @@ final class ObjectUpload {
         parts.memory().evictOverBudget();
     }
 
-    private void refused(SegmentRun run) {
+    private void rejected(SegmentRun run) {
         StreamTail tail = run.tail();
         Optional<StreamState> known = parts.storage().metadata().stream(tail.streamId());
         if (known.isEmpty()) {
@@ -255,7 +254,7 @@ final class ObjectUpload {
                 "Stream " + tail.streamId() + " is no longer owned by this broker: " + why + "; reload its state");
     }
 
-    /** This round was given up: its streams take no more appends until opened again. Their bytes stay in the WAL. */
+    /** Called when the round is abandoned. Its streams reject appends until they are reopened, and their bytes stay in the WAL. */
     void stop(FreshetException cause) {
         runs.forEach(run -> run.tail().stopUploads(cause));
     }

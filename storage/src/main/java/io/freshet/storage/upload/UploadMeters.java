@@ -10,14 +10,14 @@ final class UploadMeters {
     final Counter objects;
     final Counter bytes;
     final Counter segments;
-    final Counter refusedSegments;
+    final Counter rejectedSegments;
     final Timer roundTime;
 
     UploadMeters(MeterRegistry meters) {
         objects = meters.counter("freshet.storage.upload.objects");
         bytes = meters.counter("freshet.storage.upload.bytes");
         segments = meters.counter("freshet.storage.upload.segments");
-        refusedSegments = meters.counter("freshet.storage.upload.refused.segments");
+        rejectedSegments = meters.counter("freshet.storage.upload.refused.segments");
         roundTime = meters.timer("freshet.storage.upload.round");
     }
 }

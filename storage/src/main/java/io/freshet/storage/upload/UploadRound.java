@@ -24,7 +24,7 @@ final class UploadRound {
             int leaderEpoch,
             SegmentCheckpoint checkpoint,
             CompletableFuture<Boolean> durable) {
-        /** Whether the state was asked from whoever owns the stream now: one whose appends failed has another. */
+        /** Whether the state was requested from the stream's current owner. A stream whose appends failed has a different one. */
         boolean isPresent() {
             return source.equals(tail.source()) && leaderEpoch == tail.leaderEpoch();
         }

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when an upload round begins (bytes, age, WAL space, explicit wish), keeps a bounded number of them under way, and
- * commits them in the order in which they took their runs, so that a stream's segments always follow each other. Trims the
- * WAL lanes after each round. Round bookkeeping is guarded by this object's lock; the rest is safe for use by many threads.
+ * Decides when an upload round begins (bytes, age, WAL space, explicit request), limits the number of rounds in progress, and commits them
+ * in the order in which they took their runs, so that a stream's segments are always contiguous. Trims the WAL lanes after each round.
+ * Round bookkeeping is guarded by this object's lock; the rest is thread-safe.
  */
 public final class Uploader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
@@ -51,7 +51,7 @@ public final class Uploader implements AutoCloseable {
     private volatile @Nullable UploadRound newestRound;
 
     private boolean preparing;
-    private List<CompletableFuture<Void>> wished = new ArrayList<>();
+    private List<CompletableFuture<Void>> requested = new ArrayList<>();
     private CompletableFuture<Void> lastCommit = CompletableFuture.completedFuture(null);
 
     public Uploader(UploadParts parts) {
@@ -84,20 +84,20 @@ public final class Uploader implements AutoCloseable {
             if (closed) {
                 return CompletableFuture.failedFuture(closedError());
             }
-            wished.add(done);
+            requested.add(done);
         }
         kick();
         return done;
     }
 
-    /** Completes when all rounds that have taken their runs before this call are committed or given up. */
+    /** Completes when all rounds that took their runs before this call are committed or abandoned. */
     public synchronized CompletableFuture<Void> settled() {
         CompletableFuture<Void> after = new CompletableFuture<>();
         lastCommit.whenComplete((nothing, error) -> after.complete(null));
         return after;
     }
 
-    /** Something that no round knows of has let go of WAL records: the lanes are trimmed when nothing is under way. */
+    /** Called when WAL records were released outside of a round. The lanes are trimmed once no upload is in progress. */
     public void trimWhenIdle() {
         isTrimDue = true;
     }
@@ -147,23 +147,23 @@ public final class Uploader implements AutoCloseable {
 
     private void startIfDue() {
         kicked.set(false);
-        List<CompletableFuture<Void>> answered;
+        List<CompletableFuture<Void>> responded;
         synchronized (this) {
             if (closed || preparing || freeRounds == 0 || !isDue()) {
                 return;
             }
             preparing = true;
             freeRounds--;
-            answered = wished;
-            wished = new ArrayList<>();
+            responded = requested;
+            requested = new ArrayList<>();
             pendingBytes.set(0);
         }
         long startNanos = parts.storage().clock().nanoTime();
         UploadRound round = new UploadRound(parts, () -> pending(1));
         newestRound = round;
         CompletableFuture<List<SegmentRun>> taken = round.takeRuns();
-        if (!answered.isEmpty()) {
-            parts.lanes().all().forEach(lane -> lane.wal().hurry()); // somebody waits until the runs are durable
+        if (!responded.isEmpty()) {
+            parts.lanes().all().forEach(lane -> lane.wal().hurry()); // a caller waits for the runs to be durable
         }
         taken.whenComplete((runs, error) -> {
                     if (error != null) {
@@ -171,12 +171,12 @@ public final class Uploader implements AutoCloseable {
                     }
                 })
                 .thenCompose(this::upload)
-                .whenComplete((nothing, error) -> finished(startNanos, answered, error));
+                .whenComplete((nothing, error) -> finished(startNanos, responded, error));
     }
 
     private boolean isDue() {
         long pending = pendingBytes.get();
-        if (!wished.isEmpty() || pending >= objectBytes) {
+        if (!requested.isEmpty() || pending >= objectBytes) {
             return true;
         }
         long ageNanos = parts.storage().clock().nanoTime() - pendingSinceNanos;
@@ -235,7 +235,7 @@ public final class Uploader implements AutoCloseable {
         }
     }
 
-    private void finished(long startNanos, List<CompletableFuture<Void>> answered, @Nullable Throwable error) {
+    private void finished(long startNanos, List<CompletableFuture<Void>> responded, @Nullable Throwable error) {
         synchronized (this) {
             freeRounds++;
         }
@@ -245,9 +245,9 @@ public final class Uploader implements AutoCloseable {
             if (!closed) {
                 LOG.error("An upload round was abandoned ({}): {}", cause.kind(), cause.getMessage(), cause);
             }
-            answered.forEach(wish -> wish.completeExceptionally(cause));
+            responded.forEach(request -> request.completeExceptionally(cause));
         } else {
-            answered.forEach(wish -> wish.complete(null));
+            responded.forEach(request -> request.complete(null));
         }
         kick();
     }
@@ -265,7 +265,9 @@ public final class Uploader implements AutoCloseable {
         }
     }
 
-    /** The lane's end is read before the tails are asked: all records below it have told their streams where they lie. */
+    /**
+     * Reads the lane's end before querying the tails, because all records below it have already reported their positions to their streams.
+     */
     private void trim(WalLane lane) {
         WriteAheadLog wal = lane.wal();
         long needed = wal.endLsn();
@@ -287,16 +289,16 @@ public final class Uploader implements AutoCloseable {
         return new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; reopen it");
     }
 
-    /** Begins no more rounds; those under way are given up at their next step. What they did not commit is in the WAL. */
+    /** Starts no more rounds and abandons those in progress at their next step. Their uncommitted records remain in the WAL. */
     @Override
     public void close() {
-        List<CompletableFuture<Void>> unanswered;
+        List<CompletableFuture<Void>> pending;
         synchronized (this) {
             closed = true;
-            unanswered = wished;
-            wished = new ArrayList<>();
+            pending = requested;
+            requested = new ArrayList<>();
         }
         tick.cancel();
-        unanswered.forEach(wish -> wish.completeExceptionally(closedError()));
+        pending.forEach(request -> request.completeExceptionally(closedError()));
     }
 }

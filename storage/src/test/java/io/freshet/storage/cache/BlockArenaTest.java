@@ -73,14 +73,14 @@ class BlockArenaTest {
     @Test
     void memoryComesLaterWhereAnExecutorBringsIt() {
         List<Runnable> growth = new ArrayList<>();
-        int[] told = new int[1];
-        BlockArena slow = new BlockArena(64 << 10, growth::add, () -> told[0]++);
+        int[] reported = new int[1];
+        BlockArena slow = new BlockArena(64 << 10, growth::add, () -> reported[0]++);
         assertThat(slow.tryAllocate(4096)).isNull();
         assertThat(slow.tryAllocate(4096)).isNull();
         assertThat(slow.isGrowing()).isTrue();
         assertThat(growth).hasSize(1);
         growth.get(0).run();
-        assertThat(told[0]).isOne();
+        assertThat(reported[0]).isOne();
         assertThat(slow.isGrowing()).isFalse();
         assertThat(slow.tryAllocate(4096)).isNotNull();
         assertThat(growth).hasSize(1);

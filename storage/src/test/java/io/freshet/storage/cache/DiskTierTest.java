@@ -58,7 +58,7 @@ class DiskTierTest {
 
     private static byte @Nullable [] read(DiskTier tier, long key, int size) {
         ByteBuffer target = ByteBuffer.allocate(size);
-        boolean isRead = tier.read(List.of(new Flight(key(key))), target)
+        boolean isRead = tier.read(List.of(new InFlightLoad(key(key))), target)
                 .orTimeout(10, TimeUnit.SECONDS)
                 .join();
         return isRead ? target.array() : null;
@@ -81,7 +81,7 @@ class DiskTierTest {
         assertThat(tier.holds(key(39))).isTrue();
         assertThat(read(tier, 0, 900)).isNull();
         assertThat(tier.usedBytes()).isLessThanOrEqualTo(CAPACITY);
-        assertThat(file.greatestEnd).isLessThanOrEqualTo(CAPACITY);
+        assertThat(file.maxEnd).isLessThanOrEqualTo(CAPACITY);
         assertThat(registry.counter("freshet.blockcache.hits", "tier", "disk").count())
                 .isEqualTo(held);
     }
@@ -100,7 +100,7 @@ class DiskTierTest {
                 assertThat(read(tier, other, sizes[other])).isEqualTo(content(other, sizes[other]));
             }
         }
-        assertThat(file.greatestEnd).isLessThanOrEqualTo(CAPACITY);
+        assertThat(file.maxEnd).isLessThanOrEqualTo(CAPACITY);
     }
 
     @Test
@@ -109,14 +109,14 @@ class DiskTierTest {
         offer(tier, 1, 100);
         offer(tier, 2, 200);
         ByteBuffer both = ByteBuffer.allocate(300);
-        assertThat(tier.read(List.of(new Flight(key(1)), new Flight(key(2))), both)
+        assertThat(tier.read(List.of(new InFlightLoad(key(1)), new InFlightLoad(key(2))), both)
                         .join())
                 .isTrue();
         assertThat(java.util.Arrays.copyOfRange(both.array(), 100, 300)).isEqualTo(content(2, 200));
-        assertThat(tier.read(List.of(new Flight(key(1)), new Flight(key(3))), both)
+        assertThat(tier.read(List.of(new InFlightLoad(key(1)), new InFlightLoad(key(3))), both)
                         .join())
                 .isFalse();
-        assertThat(tier.holdsAll(List.of(new Flight(key(1)), new Flight(key(3)))))
+        assertThat(tier.holdsAll(List.of(new InFlightLoad(key(1)), new InFlightLoad(key(3)))))
                 .isFalse();
     }
 
@@ -176,7 +176,7 @@ class DiskTierTest {
     }
 
     @Test
-    void refusedReadIsAMiss() {
+    void rejectedReadIsAMiss() {
         DiskTier tier = new DiskTier(
                 file,
                 CAPACITY,
@@ -192,11 +192,11 @@ class DiskTierTest {
     }
 
     @Test
-    void manyThreadsReadWhileTheRingIsOverwritten(@TempDir Path folder) throws Exception {
+    void manyThreadsReadWhileTheRingIsOverwritten(@TempDir Path directory) throws Exception {
         ExecutorService writer = Threads.pool("writer", 1, 1000);
         ExecutorService readers = Threads.pool("readers", 2, 1000);
         ExecutorService clients = Threads.pool("clients", 4, 10);
-        Path path = folder.resolve("cache");
+        Path path = directory.resolve("cache");
         ConcurrentHashMap<Integer, Integer> wrong = new ConcurrentHashMap<>();
         try (LocalTierFile local = LocalTierFile.open(path);
                 DiskTier tier = new DiskTier(local, 64 << 10, 32 << 10, writer, readers, registry)) {
@@ -232,8 +232,8 @@ class DiskTierTest {
     }
 
     @Test
-    void fileBelongsToOneAndBeginsEmpty(@TempDir Path folder) throws Exception {
-        Path path = folder.resolve("deep/cache");
+    void fileBelongsToOneAndBeginsEmpty(@TempDir Path directory) throws Exception {
+        Path path = directory.resolve("deep/cache");
         Files.createDirectories(path.getParent());
         Files.write(path, new byte[1000]);
         try (LocalTierFile first = LocalTierFile.open(path)) {
@@ -252,23 +252,23 @@ class DiskTierTest {
     /** A disk in memory that fails on demand. */
     private static final class MemoryFile implements TierFile {
         private final byte[] bytes = new byte[CAPACITY * 2];
-        private long greatestEnd;
+        private long maxEnd;
         private @Nullable IOException failure;
 
         @Override
         public void read(long position, ByteBuffer target) throws IOException {
-            failIfTold();
+            failIfRequested();
             target.put(bytes, (int) position, target.remaining());
         }
 
         @Override
         public void write(long position, ByteBuffer source) throws IOException {
-            failIfTold();
-            greatestEnd = Math.max(greatestEnd, position + source.remaining());
+            failIfRequested();
+            maxEnd = Math.max(maxEnd, position + source.remaining());
             source.get(bytes, (int) position, source.remaining());
         }
 
-        private void failIfTold() throws IOException {
+        private void failIfRequested() throws IOException {
             if (failure != null) {
                 throw failure;
             }

@@ -11,9 +11,9 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentCommit;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.fake.MemoryStreamMetadata;
 import io.freshet.storage.fake.TestBatches;
@@ -90,13 +90,14 @@ class CompactionMemoryTest {
                     .until(() -> metadata.objects(-1, 100).size() == 1);
             service.close();
             service.idle().get(10, TimeUnit.SECONDS);
-            LiveObject made = metadata.objects(-1, 100).get(0);
-            assertThat(made.sizeBytes()).isGreaterThanOrEqualTo(2 * config.memoryBytes());
+            LiveObject created = metadata.objects(-1, 100).get(0);
+            assertThat(created.sizeBytes()).isGreaterThanOrEqualTo(2 * config.memoryBytes());
             assertThat(store.looks.get()).isGreaterThan(20);
-            System.out.println("A rewrite of " + made.sizeBytes() / MIB + " MiB took " + store.most.get() / MIB + " of "
-                    + config.memoryBytes() / MIB + " MiB of memory; direct at most " + store.mostDirect.get() / MIB);
-            assertThat(store.most.get()).isBetween(config.memoryBytes() / 2, config.memoryBytes());
-            assertThat(store.mostDirect.get()).isLessThan(FILE_STORE_DIRECT_BYTES);
+            System.out.println("A rewrite of " + created.sizeBytes() / MIB + " MiB took " + store.max.get() / MIB
+                    + " of " + config.memoryBytes() / MIB + " MiB of memory; direct at most "
+                    + store.maxDirect.get() / MIB);
+            assertThat(store.max.get()).isBetween(config.memoryBytes() / 2, config.memoryBytes());
+            assertThat(store.maxDirect.get()).isLessThan(FILE_STORE_DIRECT_BYTES);
         } finally {
             Threads.stop(executor, Duration.ofSeconds(10));
         }
@@ -128,13 +129,13 @@ class CompactionMemoryTest {
         }
     }
 
-    /** Looks at the memory at every few requests, and keeps as much of the pieces as a store may. */
+    /** Samples memory usage every few requests, and retains as much chunk data as a store is allowed to. */
     private static final class Measured implements ObjectStore {
         private final ObjectStore store;
         private final Queue<WeakReference<byte[]>> buffers = new ConcurrentLinkedQueue<>();
         private final long directBefore = directBytes();
-        final AtomicLong most = new AtomicLong();
-        final AtomicLong mostDirect = new AtomicLong();
+        final AtomicLong max = new AtomicLong();
+        final AtomicLong maxDirect = new AtomicLong();
         final AtomicLong looks = new AtomicLong();
         private final AtomicLong requests = new AtomicLong();
 
@@ -165,30 +166,30 @@ class CompactionMemoryTest {
             buffers.add(new WeakReference<>(buffer.array()));
         }
 
-        private void look() {
+        private void check() {
             if (requests.incrementAndGet() % REQUESTS_PER_LOOK == 0) {
                 looks.incrementAndGet();
-                most.accumulateAndGet(reachableBytes(), Math::max);
-                mostDirect.accumulateAndGet(directBytes() - directBefore, Math::max);
+                max.accumulateAndGet(reachableBytes(), Math::max);
+                maxDirect.accumulateAndGet(directBytes() - directBefore, Math::max);
             }
         }
 
         @Override
-        public CompletableFuture<Void> putPieces(String key, PieceSource source) {
+        public CompletableFuture<Void> putChunks(String key, ChunkSource source) {
             ArrayDeque<List<ByteBuffer>> held = new ArrayDeque<>();
             AtomicLong heldBytes = new AtomicLong();
-            return store.putPieces(key, () -> {
-                while (heldBytes.get() > PieceSource.HELD_PARTS * source.partBytes()) {
-                    heldBytes.addAndGet(-PieceSource.sizeBytes(held.remove()));
+            return store.putChunks(key, () -> {
+                while (heldBytes.get() > ChunkSource.HELD_PARTS * source.partBytes()) {
+                    heldBytes.addAndGet(-ChunkSource.sizeBytes(held.remove()));
                 }
-                look();
-                return source.next().thenApply(piece -> {
+                check();
+                return source.next().thenApply(chunk -> {
                     List<ByteBuffer> kept =
-                            piece.stream().map(ByteBuffer::duplicate).toList();
+                            chunk.stream().map(ByteBuffer::duplicate).toList();
                     kept.forEach(this::saw);
                     held.add(kept);
-                    heldBytes.addAndGet(PieceSource.sizeBytes(kept));
-                    return piece;
+                    heldBytes.addAndGet(ChunkSource.sizeBytes(kept));
+                    return chunk;
                 });
             });
         }
@@ -205,7 +206,7 @@ class CompactionMemoryTest {
 
         @Override
         public CompletableFuture<Void> read(String key, long position, ByteBuffer target) {
-            look();
+            check();
             saw(target);
             return store.read(key, position, target);
         }

@@ -33,14 +33,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Objects of several pieces on a store of files, with real threads. */
+/** Tests multi-chunk objects on a file store, with real threads. */
 class CompactionOnFilesTest {
     private static final int OBJECTS = 16;
     private static final int STREAMS = 10;
     private static final int BATCH_BYTES = 200_000;
 
     @Test
-    void writesLargeObjectsPieceByPiece(@TempDir Path directory) throws Exception {
+    void writesLargeObjectsInChunks(@TempDir Path directory) throws Exception {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         ExecutorService executor = Threads.pool("test-compaction", 1, 64);
         try (Threads.SchedulerThread scheduler = Threads.scheduler("test-scheduler");

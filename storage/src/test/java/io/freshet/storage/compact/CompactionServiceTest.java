@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 class CompactionServiceTest {
     private static final int STREAMS = 20;
-    /** So little memory that objects go up in several pieces and are read in several ranges. */
+    /** The memory limit is low enough that objects are uploaded in several chunks and read in several ranges. */
     private static final CompactionConfig CONFIG = new CompactionConfig(
             1_000, 64 << 20, 1 << 20, 3, CompactionConfig.Shape.defaults().dividedBy(256, 4096));
 
@@ -259,7 +259,7 @@ class CompactionServiceTest {
     }
 
     @Test
-    void whatWasTrimmedMeanwhileIsRefusedAndTheRestStands() {
+    void whatWasTrimmedMeanwhileIsRejectedAndTheRestStands() {
         upload(60);
         fixture.metadata.transport(new MemoryStreamMetadata.Transport() {
             @Override
@@ -290,9 +290,9 @@ class CompactionServiceTest {
         }
     };
 
-    /** The quorum's answers fail before or after they took effect: nothing is lost, and what is left over is swept. */
+    /** Quorum commands fail before or after they take effect. No data is lost, and leftover objects are swept. */
     @Test
-    void lostAnswersOfTheQuorumDoNoHarm() {
+    void lostResponsesOfTheQuorumDoNoHarm() {
         upload(60);
         int[] calls = {0};
         fixture.metadata.transport(new MemoryStreamMetadata.Transport() {
@@ -351,7 +351,7 @@ class CompactionServiceTest {
         assertThat(objects().stream().mapToLong(LiveObject::sizeBytes).sum()).isLessThan(2 * live);
     }
 
-    /** Offsets of one segment may be further apart than an int can say. */
+    /** The offset range of one segment may exceed the range of an int. */
     @Test
     void segmentsOfHugeOffsetRangesKeepEveryBatch() {
         fixture.metadata.createStream(500, StorageFixture.BROKER_ID, 1);

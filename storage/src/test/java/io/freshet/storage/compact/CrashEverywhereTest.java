@@ -31,15 +31,15 @@ class CrashEverywhereTest {
     @ParameterizedTest(name = "the last request takes effect: {0}")
     @ValueSource(booleans = {true, false})
     void leavesNothingBehindAndLosesNothing(boolean takesEffect) {
-        int mostParts = 0;
+        int maxParts = 0;
         for (int fatal = 1; fatal <= MAX_REQUESTS; fatal++) {
             try {
                 Run run = new Run(fatal, takesEffect);
                 boolean died = run.run();
-                mostParts = Math.max(mostParts, run.abandonedParts());
+                maxParts = Math.max(maxParts, run.abandonedParts());
                 if (!died) {
                     assertThat(fatal).as("requests of the whole life").isGreaterThan(100);
-                    assertThat(mostParts)
+                    assertThat(maxParts)
                             .as("parts of an upload that a death has interrupted")
                             .isGreaterThanOrEqualTo(3);
                     return;
@@ -106,7 +106,7 @@ class CrashEverywhereTest {
             return died;
         }
 
-        /** Parts of the upload that was under way at the death; 0 if none was. */
+        /** The number of parts of the upload that was in progress at the crash; 0 if there was none. */
         int abandonedParts() {
             return abandoned.isEmpty() ? 0 : abandoned.get(0);
         }

@@ -129,7 +129,7 @@ class StreamRewriterTest {
     }
 
     @Test
-    void anEmptiedEndSaysWhereToGoOn() {
+    void anEmptiedEndReportsWhereToGoOn() {
         LongPredicate isKept = offset -> offset < 25;
         rewrite(0, 6, isKept);
         checkReads(isKept);
@@ -150,7 +150,7 @@ class StreamRewriterTest {
     }
 
     @Test
-    void segmentsThatChangedMeanwhileAreRefused() {
+    void segmentsThatChangedMeanwhileAreRejected() {
         List<StreamSegment> old = owner.log().segments(0, Integer.MAX_VALUE);
         rewrite(0, 6, offset -> offset % 2 == 0);
         assertThat(fixture.sim.await(rewriter.rewrite(old, keeping(offset -> true))))

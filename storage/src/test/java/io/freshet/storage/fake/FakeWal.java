@@ -30,7 +30,7 @@ public final class FakeWal implements WriteAheadLog {
             this.capacityBytes = capacityBytes;
         }
 
-        /** Forgets all, as a WAL that begins anew does. */
+        /** Discards all records, like a re-created WAL. */
         public void restart() {
             records.clear();
             endLsn += capacityBytes;
@@ -61,8 +61,8 @@ public final class FakeWal implements WriteAheadLog {
     private @Nullable FreshetException failure;
     private @Nullable FreshetException outage;
     private boolean flushing;
-    private boolean refusing;
-    private boolean tellsFailure;
+    private boolean rejecting;
+    private boolean reportsFailure;
 
     public FakeWal(Device device, boolean immediate, RecoveryVisitor visitor) {
         this.device = device;
@@ -81,7 +81,7 @@ public final class FakeWal implements WriteAheadLog {
 
     @Override
     public void append(WalEntry entry) {
-        if (refusing) {
+        if (rejecting) {
             throw new FreshetException(ErrorKind.INVALID, "The entry is too large for this lane");
         }
         waiting.add(entry);
@@ -115,19 +115,19 @@ public final class FakeWal implements WriteAheadLog {
         flush(Integer.MAX_VALUE);
     }
 
-    /** As {@link #fail()}, and says so to those who ask. The device has up to {@code written} of the entries that fail. */
+    /** Like {@link #fail()}, but also exposes the failure to callers. The device holds up to {@code written} of the failed entries. */
     public void failOpenly(int written) {
         waiting.stream()
                 .limit(written)
                 .forEach(entry -> device.write(
                         entry.streamId(), entry.leaderEpoch(), entry.baseOffset(), entry.endOffset(), entry.payload()));
-        tellsFailure = true;
+        reportsFailure = true;
         fail();
     }
 
     @Override
     public Optional<FreshetException> failure() {
-        return tellsFailure ? Optional.ofNullable(failure) : Optional.empty();
+        return reportsFailure ? Optional.ofNullable(failure) : Optional.empty();
     }
 
     /** Makes up to {@code count} entries durable, as far as there is room. */
@@ -154,7 +154,7 @@ public final class FakeWal implements WriteAheadLog {
         flushing = false;
     }
 
-    /** The process dies just after the device has written up to {@code count} entries and before anyone was told. */
+    /** Simulates a crash after the device has written up to {@code count} entries but before they are acknowledged. */
     public void writeUnacknowledged(int count) {
         for (int i = 0; i < count && !waiting.isEmpty(); i++) {
             WalEntry entry = waiting.remove();
@@ -165,9 +165,9 @@ public final class FakeWal implements WriteAheadLog {
         }
     }
 
-    /** The lane takes no entry any more, and says so at once. */
-    public void refuse() {
-        refusing = true;
+    /** Makes the lane reject all further entries immediately. */
+    public void reject() {
+        rejecting = true;
     }
 
     @Override

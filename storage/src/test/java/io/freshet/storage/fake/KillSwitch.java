@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.storage.fake;
 
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.PieceSource;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Counts the requests of a process to the store and to the quorum, and lets it die at one of them: that one takes effect or
- * not, its answer never comes, and no later one happens. Used by one thread.
+ * Counts a process's requests to the store and the quorum, and simulates a crash at one of them. That request may or may not take effect
+ * and gets no response, and no later request is sent. Used by one thread.
  */
 public class KillSwitch implements MemoryStreamMetadata.Transport {
     private long count;
@@ -41,7 +41,7 @@ public class KillSwitch implements MemoryStreamMetadata.Transport {
         }
         CompletableFuture<T> never = new CompletableFuture<>();
         if (count == fatal && isLastApplied) {
-            request.get().whenComplete((answer, error) -> never.isDone());
+            request.get().whenComplete((response, error) -> never.isDone());
         }
         return never;
     }
@@ -57,7 +57,7 @@ public class KillSwitch implements MemoryStreamMetadata.Transport {
         });
     }
 
-    /** {@code store} behind this switch; objects that come in pieces are written in parts, each a request. */
+    /** Wraps {@code store} with this switch. Chunked objects are written in parts, each of which counts as a request. */
     public ObjectStore guard(TestObjectStore store) {
         return new Guarded(store);
     }
@@ -75,7 +75,7 @@ public class KillSwitch implements MemoryStreamMetadata.Transport {
         }
 
         @Override
-        public CompletableFuture<Void> putPieces(String key, PieceSource source) {
+        public CompletableFuture<Void> putChunks(String key, ChunkSource source) {
             return pass(() -> store.beginUpload(key))
                     .thenCompose(id -> putParts(id, source)
                             .thenCompose(nothing -> pass(() -> store.completeUpload(id)))
@@ -86,11 +86,11 @@ public class KillSwitch implements MemoryStreamMetadata.Transport {
                             .thenCompose(outcome -> outcome));
         }
 
-        private CompletableFuture<Void> putParts(long id, PieceSource source) {
+        private CompletableFuture<Void> putParts(long id, ChunkSource source) {
             return source.next()
-                    .thenCompose(piece -> PieceSource.sizeBytes(piece) == 0
+                    .thenCompose(chunk -> ChunkSource.sizeBytes(chunk) == 0
                             ? CompletableFuture.completedFuture(null)
-                            : pass(() -> store.putPart(id, piece)).thenCompose(nothing -> putParts(id, source)));
+                            : pass(() -> store.putPart(id, chunk)).thenCompose(nothing -> putParts(id, source)));
         }
 
         @Override

@@ -35,13 +35,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The quorum in memory, with its real rules: segments follow each other, commits are idempotent by object id, old leader and
- * broker epochs are refused, objects without live segments are retired. Safe for use by many threads.
+ * An in-memory quorum with the real rules: segments are contiguous, commits are idempotent by object id, stale leader and broker epochs are
+ * rejected, and objects without live segments are retired. Thread-safe.
  */
 public final class MemoryStreamMetadata implements StreamMetadata, CompactionMetadata {
     private volatile CompletableFuture<Void> mirror = CompletableFuture.completedFuture(null);
 
-    /** Decides how a command travels: runs {@code command} now, later or never, and answers truly, late or not at all. */
+    /** Controls command delivery: runs {@code command} now, later or never, and responds correctly, late or not at all. */
     public interface Transport {
         <T> CompletableFuture<T> send(String name, Supplier<T> command);
     }
@@ -71,7 +71,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
     private final NavigableMap<Long, Stream> streams = new TreeMap<>();
     private final NavigableMap<Long, Live> liveByObject = new TreeMap<>();
     private final Map<String, Lease> leases = new HashMap<>();
-    private final Map<Long, Set<Long>> answers = new HashMap<>();
+    private final Map<Long, Set<Long>> responses = new HashMap<>();
     private final Map<Long, Long> retired = new LinkedHashMap<>();
     private final Map<Integer, Long> brokerEpochs = new HashMap<>();
     private long nextObjectId = 1;
@@ -206,22 +206,22 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
 
     private synchronized Set<Long> applyCommit(ObjectCommit commit) {
         requireBroker(commit.brokerId(), commit.brokerEpoch());
-        Set<Long> known = answers.get(commit.objectId());
+        Set<Long> known = responses.get(commit.objectId());
         if (known != null) {
             return known;
         }
-        Set<Long> refused = new HashSet<>();
+        Set<Long> rejected = new HashSet<>();
         Live live = new Live(commit.sizeBytes());
         for (SegmentCommit segment : commit.segments()) {
             if (accept(segment)) {
                 live.segments++;
             } else {
-                refused.add(segment.segment().streamId());
+                rejected.add(segment.segment().streamId());
             }
         }
-        answers.put(commit.objectId(), refused);
+        responses.put(commit.objectId(), rejected);
         keepOrRetire(commit.objectId(), live);
-        return refused;
+        return rejected;
     }
 
     private void requireBroker(int brokerId, long brokerEpoch) {
@@ -337,36 +337,36 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
         if (replacement.objects().isEmpty()) {
             throw new FreshetException(ErrorKind.INVALID, "A replacement without objects");
         }
-        Set<Long> known = answers.get(replacement.objects().get(0).objectId());
+        Set<Long> known = responses.get(replacement.objects().get(0).objectId());
         if (known != null) {
             return known;
         }
-        Map<Long, Live> made = new TreeMap<>();
-        replacement.objects().forEach(object -> made.put(object.objectId(), new Live(object.sizeBytes())));
+        Map<Long, Live> created = new TreeMap<>();
+        replacement.objects().forEach(object -> created.put(object.objectId(), new Live(object.sizeBytes())));
         Map<Long, List<StreamSegment>> allRemoved = byStream(replacement.removed());
         Map<Long, List<StreamSegment>> allInserted = byStream(replacement.inserted());
         Set<Long> all = new TreeSet<>(allRemoved.keySet());
         all.addAll(allInserted.keySet());
-        Set<Long> refused = new TreeSet<>();
+        Set<Long> rejected = new TreeSet<>();
         for (long streamId : all) {
             List<StreamSegment> removed = allRemoved.getOrDefault(streamId, List.of());
             List<StreamSegment> inserted = allInserted.getOrDefault(streamId, List.of());
-            requireSameOffsets(removed, inserted, made.keySet());
+            requireSameOffsets(removed, inserted, created.keySet());
             Stream stream = streams.get(streamId);
             if (stream == null || !removed.stream().allMatch(stream.segments::contains)) {
-                refused.add(streamId);
+                rejected.add(streamId);
                 continue;
             }
             removed.forEach(stream.segments::remove);
             for (StreamSegment segment : inserted) {
                 stream.segments.put(segment);
-                made.get(segment.objectId()).segments++;
+                created.get(segment.objectId()).segments++;
             }
             removed.forEach(old -> unlink(old.objectId()));
         }
-        made.forEach(this::keepOrRetire);
-        replacement.objects().forEach(object -> answers.put(object.objectId(), refused));
-        return refused;
+        created.forEach(this::keepOrRetire);
+        replacement.objects().forEach(object -> responses.put(object.objectId(), rejected));
+        return rejected;
     }
 
     private static Map<Long, List<StreamSegment>> byStream(List<StreamSegment> segments) {
@@ -429,7 +429,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
         });
     }
 
-    /** From now on this is a copy without objects, whose questions to the leader fail, or it is whole again. */
+    /** Switches between a complete copy of the metadata and one that has no objects and whose queries to the leader fail. */
     public synchronized void lacksObjects(boolean lacks) {
         lacksObjects = lacks;
     }
@@ -444,19 +444,19 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
         return isReclaimer.test(brokerId);
     }
 
-    private static FreshetException noAnswer() {
+    private static FreshetException noResponse() {
         return new FreshetException(ErrorKind.UNAVAILABLE, "no leader");
     }
 
     @Override
     public CompletableFuture<List<RetiredObject>> oldestRetired(int limit) {
-        return lacksObjects ? CompletableFuture.failedFuture(noAnswer()) : StreamMetadata.super.oldestRetired(limit);
+        return lacksObjects ? CompletableFuture.failedFuture(noResponse()) : StreamMetadata.super.oldestRetired(limit);
     }
 
     @Override
     public CompletableFuture<Set<Long>> unknownObjects(Collection<Long> objectIds) {
         return lacksObjects
-                ? CompletableFuture.failedFuture(noAnswer())
+                ? CompletableFuture.failedFuture(noResponse())
                 : StreamMetadata.super.unknownObjects(objectIds);
     }
 

@@ -25,11 +25,11 @@ public final class SlowReads implements ObjectStore {
         this.mibPerSecond = mibPerSecond;
     }
 
-    private <T> CompletableFuture<T> later(long delayMs, CompletableFuture<T> answer) {
+    private <T> CompletableFuture<T> later(long delayMs, CompletableFuture<T> response) {
         CompletableFuture<T> late = new CompletableFuture<>();
         scheduler.schedule(
                 delayMs,
-                () -> answer.whenComplete((value, error) -> {
+                () -> response.whenComplete((value, error) -> {
                     if (error == null) {
                         late.complete(value);
                     } else {

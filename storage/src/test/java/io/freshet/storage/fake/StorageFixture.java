@@ -43,7 +43,7 @@ public final class StorageFixture {
     public final Map<Long, TestOwner> owners = new TreeMap<>();
     public StorageConfig config;
     public boolean immediateWal = true;
-    public boolean flushesByItself;
+    public boolean flushesAutomatically;
     /** How many times a failed lane cannot be opened again before it can; below 0: lanes stay failed. */
     public int failingReopens = -1;
 
@@ -80,7 +80,7 @@ public final class StorageFixture {
         this.reader = new WholeObjectReader(store);
     }
 
-    /** 16 MiB of tail and of WAL, uploads only when wished. */
+    /** A fixture with 16 MiB each of tail and WAL that uploads only on request. */
     public static StorageFixture idle(long seed) {
         return new StorageFixture(
                 seed,
@@ -147,7 +147,7 @@ public final class StorageFixture {
                 seenStore, metadata, reader, lanes(), sim, sim, sim.executor(), meters, BROKER_ID, brokerEpoch);
     }
 
-    /** As {@link #crash()}, when each lane's device has written some more than anyone was told of. */
+    /** Like {@link #crash()}, but each lane's device has also written some unacknowledged entries. */
     public void crashInFlight() {
         wals.forEach(wal -> wal.writeUnacknowledged(random.nextInt(6)));
         crash();
@@ -158,7 +158,7 @@ public final class StorageFixture {
         brokerEpoch++;
         metadata.registerBroker(BROKER_ID, brokerEpoch);
         storage = StreamStorage.open(config, parts());
-        if (!immediateWal && flushesByItself) {
+        if (!immediateWal && flushesAutomatically) {
             for (FakeWal wal : List.copyOf(wals)) {
                 sim.scheduleRepeatedly(3, () -> wal.flush(random.nextInt(6)));
             }
@@ -209,7 +209,7 @@ public final class StorageFixture {
                 brokerEpoch);
     }
 
-    /** The process dies: whatever was under way never happens. Its memory is gone. */
+    /** Simulates a process crash: operations in progress never complete, and in-memory state is lost. */
     public void crash() {
         sim = new SimRuntime(sim.wallMs() + 1000);
         storage = null;
@@ -229,7 +229,7 @@ public final class StorageFixture {
         sim.await(storage().uploadNow());
     }
 
-    /** Reads all of {@code [offset, endOffset)} in pieces. */
+    /** Reads all of {@code [offset, endOffset)} in chunks. */
     public List<ByteBuffer> readAll(TestOwner owner, long offset, long endOffset, int maxBytes) {
         List<ByteBuffer> found = new ArrayList<>();
         long next = offset;
@@ -244,7 +244,6 @@ public final class StorageFixture {
         return found;
     }
 
-    /** The sum of all pieces of {@code read}. */
     public static int sizeBytes(StreamRead read) {
         return read.batches().stream().mapToInt(SharedBytes::sizeBytes).sum();
     }

@@ -200,10 +200,10 @@ public final class TakeoverCluster {
             owner.opened(sim.await(opening(owner)));
         }
 
-        /** Gets the stream by an unclean election, and opens it at {@code cutOffset}: what was appended behind it is given up. */
+        /** Takes over the stream in an unclean election and opens it at {@code cutOffset}, discarding later records. */
         public void elect(TestOwner owner, long cutOffset) {
             int leaderEpoch = metadata.electUncleanly(owner.streamId(), id);
-            owner.gaveUp(cutOffset);
+            owner.abandoned(cutOffset);
             owner.opened(sim.await(storage.open(owner.streamId(), leaderEpoch, owner)));
             if (owner.endOffset() != cutOffset) {
                 throw new AssertionError("Stream " + owner.streamId() + " ends at " + owner.endOffset()

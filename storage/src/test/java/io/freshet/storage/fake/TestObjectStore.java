@@ -49,7 +49,7 @@ public final class TestObjectStore implements ObjectStore {
         this.clock = clock;
     }
 
-    /** {@code listener} is told the keys of each deletion. */
+    /** {@code listener} receives the keys of each deletion. */
     public void onDelete(Consumer<Collection<String>> listener) {
         deleteListener = listener;
     }

@@ -86,8 +86,8 @@ public final class TestOwner implements SegmentCheckpoint.Source {
         lastFailure = null;
     }
 
-    /** An election gives up what was appended from {@code cutOffset} on. */
-    public void gaveUp(long cutOffset) {
+    /** Models an election that discards the records from {@code cutOffset} on. */
+    public void abandoned(long cutOffset) {
         batches.removeIf(batch -> batch.getLong(0) >= cutOffset);
         endOffset = cutOffset;
         acknowledgedEnd = Math.min(acknowledgedEnd, cutOffset);

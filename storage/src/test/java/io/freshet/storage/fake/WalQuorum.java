@@ -38,7 +38,7 @@ public final class WalQuorum implements WalCatalog, WalOwners {
     private final Map<Key, WalSeal> seals = new HashMap<>();
     private final Map<Integer, Long> epochs = new HashMap<>();
     private final TreeSet<Integer> fenced = new TreeSet<>();
-    private final Map<Integer, Standing> sessions = new HashMap<>();
+    private final Map<Integer, Status> sessions = new HashMap<>();
     private long nextEpoch;
 
     public WalQuorum(StreamMetadata streams) {
@@ -53,8 +53,8 @@ public final class WalQuorum implements WalCatalog, WalOwners {
     }
 
     /** The broker's present registration has not served yet, but its session goes on; or that is over. */
-    public synchronized void session(int brokerId, Standing standing) {
-        sessions.put(brokerId, standing);
+    public synchronized void session(int brokerId, Status status) {
+        sessions.put(brokerId, status);
     }
 
     public synchronized void fence(int brokerId) {
@@ -77,20 +77,20 @@ public final class WalQuorum implements WalCatalog, WalOwners {
     }
 
     @Override
-    public synchronized Standing standing(int brokerId, long brokerEpoch) {
+    public synchronized Status status(int brokerId, long brokerEpoch) {
         Long present = epochs.get(brokerId);
         if (present == null) {
-            return Standing.GONE;
+            return Status.GONE;
         }
-        Standing session = sessions.get(brokerId);
+        Status session = sessions.get(brokerId);
         if (session != null && present == brokerEpoch) {
             return session;
         }
         boolean isFenced = fenced.contains(brokerId);
         if (present > brokerEpoch) {
-            return isFenced ? Standing.REPLACED_FENCED : Standing.REPLACED_ALIVE;
+            return isFenced ? Status.REPLACED_FENCED : Status.REPLACED_ALIVE;
         }
-        return isFenced ? Standing.FENCED : Standing.ALIVE;
+        return isFenced ? Status.FENCED : Status.ALIVE;
     }
 
     @Override

@@ -188,7 +188,7 @@ class ObjectFormatTest {
     }
 
     @Test
-    void segmentsOutOfOrderAndBatchesOutOfRangeAreRefused() {
+    void segmentsOutOfOrderAndBatchesOutOfRangeAreRejected() {
         Random random = new Random(3);
         SegmentContent content = SampleBatches.segment(random, 5, 100, 3, 500);
         ObjectEncoder encoder = new ObjectEncoder(OBJECT_ID, 7, 4096);

@@ -64,7 +64,7 @@ public final class SampleBatches {
         return new SegmentCheckpoint(endOffset, epochs, producers, aborted);
     }
 
-    /** The batches of {@code content} in one piece. */
+    /** The concatenated batches of {@code content}. */
     public static byte[] bytes(SegmentContent content) {
         int size = content.batches().stream().mapToInt(SharedBytes::sizeBytes).sum();
         ByteBuffer joined = ByteBuffer.allocate(size);

@@ -66,7 +66,7 @@ class SlotObjectsTest {
     }
 
     @Test
-    void aSlotTellsHowFarItsOwnerHadAcknowledged() {
+    void aSlotReportsHowFarItsOwnerHadAcknowledged() {
         List<WalEntry> entries = List.of(entry(9, 1, 0, 1, 100), entry(7, 3, 100, 5, 2000));
         ByteBuffer noted = join(format.encode(NAME, 41, entries));
         assertThat(format.read(NAME.key(), noted, 0, (l, s, e, b, n, p) -> {}).acknowledgedSlots())
@@ -172,7 +172,7 @@ class SlotObjectsTest {
     }
 
     @Test
-    void entriesThatGoBackAreRefused() {
+    void entriesThatGoBackAreRejected() {
         assertThatThrownBy(() -> format.encode(NAME, List.of(entry(7, 3, 100, 5, 200), entry(7, 4, 102, 5, 200))))
                 .hasMessageContaining("add segments in order");
         assertThatThrownBy(() -> format.encode(NAME, List.of())).hasMessageContaining("would be empty");

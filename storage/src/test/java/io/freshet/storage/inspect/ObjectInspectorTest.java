@@ -34,9 +34,9 @@ class ObjectInspectorTest {
     private static final int BLOCK_BYTES = 4 << 10;
 
     private final Random random = new Random(5);
-    private final EncodedObject sound = SampleBatches.object(
+    private final EncodedObject intact = SampleBatches.object(
             OBJECT_ID, BLOCK_BYTES, List.of(segment(3, 0, 6), segment(3, 600, 6), segment(9, 100, 6)));
-    private final byte[] bytes = SampleBatches.join(sound).array();
+    private final byte[] bytes = SampleBatches.join(intact).array();
 
     /** Batches of 100 offsets and 1.5 KiB, whose Kafka CRC is right. */
     private SegmentContent segment(long streamId, long startOffset, int batches) {
@@ -111,7 +111,7 @@ class ObjectInspectorTest {
     }
 
     @Test
-    void aSoundObjectIsShownWhole() {
+    void anIntactObjectIsShownWhole() {
         Result result = inspect(bytes, new ObjectName.Unknown());
         assertThat(result.damages).isEmpty();
         assertThat(result.layout.objectId()).isEqualTo(OBJECT_ID);

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
-/** Objects in memory; answers on the given executor, counts reads and can damage their answers. */
+/** An in-memory store that responds on the given executor, counts reads and can corrupt their results. */
 final class CountingStore implements ObjectStore {
     final Map<String, byte[]> objects = new ConcurrentHashMap<>();
     final AtomicInteger reads = new AtomicInteger();

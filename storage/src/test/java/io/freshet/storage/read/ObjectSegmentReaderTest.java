@@ -152,7 +152,7 @@ class ObjectSegmentReaderTest {
     }
 
     @Test
-    void whatWasReadIsToldAsOneRange() {
+    void whatWasReadIsReportedAsOneRange() {
         assertThat(reader.cached(segment)).isEmpty();
         assertThat(store.reads).as("nobody is asked").hasValue(0);
         take(get(reader.read(segment, 100, 10_000, Long.MAX_VALUE, true)));
@@ -236,7 +236,7 @@ class ObjectSegmentReaderTest {
     }
 
     @Test
-    void oneTruncatedAnswerIsReadAgain() {
+    void oneTruncatedResponseIsReadAgain() {
         store.isShort = true;
         get(reader.checkpoint(segment));
         store.isShort = true;
@@ -340,8 +340,8 @@ class ObjectSegmentReaderTest {
     }
 
     @Test
-    void blocksThatLeftMemoryComeFromTheDiskAndDamagedOnesFromTheStore(@TempDir Path folder) throws Exception {
-        try (LocalTierFile file = LocalTierFile.open(folder.resolve("cache"));
+    void blocksThatLeftMemoryComeFromTheDiskAndDamagedOnesFromTheStore(@TempDir Path directory) throws Exception {
+        try (LocalTierFile file = LocalTierFile.open(directory.resolve("cache"));
                 DiskTier disk = new DiskTier(file, 1 << 20, 1 << 20, Runnable::run, Runnable::run, registry)) {
             reader.close();
             BlockCacheConfig small = new BlockCacheConfig(16 << 10, 4 << 10, 8 << 10, 8 << 10);
@@ -362,7 +362,7 @@ class ObjectSegmentReaderTest {
             assertThat(readAll(reader, 3000)).isEqualTo(bytes);
             assertThat(registry.counter("freshet.diskcache.damaged").count()).isGreaterThan(8);
             assertThat(disk.isOn()).isTrue();
-            Files.write(folder.resolve("cache"), new byte[0]);
+            Files.write(directory.resolve("cache"), new byte[0]);
             assertThat(readAll(reader, 3000)).as("truncated by somebody").isEqualTo(bytes);
             assertThat(disk.isOn()).isFalse();
             assertThat(readAll(reader, 3000)).isEqualTo(bytes);
@@ -411,7 +411,7 @@ class ObjectSegmentReaderTest {
     }
 
     @Test
-    void closedCacheRefuses() {
+    void closedCacheRejects() {
         reader.close();
         CompletableFuture<StreamRead> read = reader.read(segment, 100, 1, Long.MAX_VALUE, true);
         assertThatThrownBy(() -> get(read)).hasMessageContaining("closed");

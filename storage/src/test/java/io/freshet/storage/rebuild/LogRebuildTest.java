@@ -26,16 +26,16 @@ class LogRebuildTest {
         return LogRebuild.of(STREAM, List.of(found));
     }
 
-    private static List<String> pieces(RebuiltLog log) {
-        return log.pieces().stream()
-                .map(piece -> piece.source().segment().objectId() + ":" + piece.startOffset() + "-" + piece.endOffset())
+    private static List<String> chunks(RebuiltLog log) {
+        return log.chunks().stream()
+                .map(chunk -> chunk.source().segment().objectId() + ":" + chunk.startOffset() + "-" + chunk.endOffset())
                 .toList();
     }
 
     @Test
     void plainSegmentsFollowOneAnother() {
         RebuiltLog log = rebuild(found(2, 50, 80, epoch(0, 0)), found(1, 0, 50, epoch(0, 0)));
-        assertThat(pieces(log)).containsExactly("1:0-50", "2:50-80");
+        assertThat(chunks(log)).containsExactly("1:0-50", "2:50-80");
         assertThat(log.startOffset()).isZero();
         assertThat(log.endOffset()).isEqualTo(80);
         assertThat(log.gaps()).isEmpty();
@@ -48,7 +48,7 @@ class LogRebuildTest {
                 found(2, 50, 80, epoch(0, 0)),
                 found(3, 0, 80, epoch(0, 0)),
                 found(4, 80, 90, epoch(0, 0)));
-        assertThat(pieces(log)).containsExactly("3:0-80", "4:80-90");
+        assertThat(chunks(log)).containsExactly("3:0-80", "4:80-90");
     }
 
     @Test
@@ -57,7 +57,7 @@ class LogRebuildTest {
                 found(1, 0, 50, epoch(1, 0)),
                 found(9, 50, 120, epoch(1, 0)),
                 found(5, 70, 100, epoch(1, 0), epoch(2, 70)));
-        assertThat(pieces(log)).containsExactly("1:0-50", "9:50-70", "5:70-100");
+        assertThat(chunks(log)).containsExactly("1:0-50", "9:50-70", "5:70-100");
         assertThat(log.endOffset()).isEqualTo(100);
         assertThat(log.leaderEpoch()).isEqualTo(2);
     }
@@ -68,7 +68,7 @@ class LogRebuildTest {
                 found(1, 0, 50, epoch(1, 0)),
                 found(2, 50, 60, epoch(1, 0)),
                 found(3, 50, 55, epoch(1, 0), epoch(3, 50)));
-        assertThat(pieces(log)).containsExactly("1:0-50", "3:50-55");
+        assertThat(chunks(log)).containsExactly("1:0-50", "3:50-55");
     }
 
     @Test
@@ -77,15 +77,15 @@ class LogRebuildTest {
                 found(1, 0, 50, epoch(1, 0)),
                 found(2, 50, 90, epoch(1, 0), epoch(2, 50)),
                 found(3, 40, 60, epoch(1, 0), epoch(3, 40)));
-        assertThat(pieces(log)).containsExactly("1:0-40", "3:40-60");
+        assertThat(chunks(log)).containsExactly("1:0-40", "3:40-60");
         assertThat(log.leaderEpoch()).isEqualTo(3);
     }
 
     @Test
-    void behindAGapTheLogStartsAnew() {
+    void behindAGapTheLogRestarts() {
         RebuiltLog log =
                 rebuild(found(1, 0, 50, epoch(0, 0)), found(3, 70, 90, epoch(0, 0)), found(4, 90, 95, epoch(0, 0)));
-        assertThat(pieces(log)).containsExactly("3:70-90", "4:90-95");
+        assertThat(chunks(log)).containsExactly("3:70-90", "4:90-95");
         assertThat(log.startOffset()).isEqualTo(70);
         assertThat(log.gaps()).containsExactly(new RebuiltLog.Gap(50, 70));
     }
@@ -94,7 +94,7 @@ class LogRebuildTest {
     void aTrimmedLogStartsWhereItsNewestHistoryDoes() {
         RebuiltLog log =
                 rebuild(found(1, 0, 50, epoch(0, 0)), found(2, 50, 80, epoch(0, 30)), found(3, 80, 90, epoch(0, 60)));
-        assertThat(pieces(log)).containsExactly("2:60-80", "3:80-90");
+        assertThat(chunks(log)).containsExactly("2:60-80", "3:80-90");
         assertThat(log.startOffset()).isEqualTo(60);
         assertThat(log.gaps()).isEmpty();
     }
@@ -102,7 +102,7 @@ class LogRebuildTest {
     @Test
     void overlappingUploadsOfOneEpochAreJoined() {
         RebuiltLog log = rebuild(found(1, 0, 100, epoch(0, 0)), found(2, 60, 120, epoch(0, 0)));
-        assertThat(pieces(log)).containsExactly("1:0-100", "2:100-120");
+        assertThat(chunks(log)).containsExactly("1:0-100", "2:100-120");
     }
 
     @Test
@@ -132,11 +132,11 @@ class LogRebuildTest {
             assertThat(log.gaps()).as("seed " + seed + " round " + round).isEmpty();
             assertThat(log.startOffset()).isZero();
             long next = 0;
-            for (RebuiltLog.Piece piece : log.pieces()) {
-                assertThat(piece.startOffset())
+            for (RebuiltLog.Chunk chunk : log.chunks()) {
+                assertThat(chunk.startOffset())
                         .as("seed " + seed + " round " + round)
                         .isEqualTo(next);
-                next = piece.endOffset();
+                next = chunk.endOffset();
             }
             assertThat(next).isEqualTo(log.endOffset());
             long lastEnd = all.stream()

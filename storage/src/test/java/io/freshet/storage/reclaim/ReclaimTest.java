@@ -158,7 +158,7 @@ class ReclaimTest {
     }
 
     @Test
-    void deletesNothingWhileNobodyCanSayWhatTheQuorumKnows() {
+    void deletesNothingWhileNobodyCanReportWhatTheQuorumKnows() {
         String first = uploadOne();
         long middle = owner.endOffset();
         String second = uploadOne();

@@ -65,7 +65,7 @@ class SuspectAgesTest {
     }
 
     @Test
-    void anotherObjectUnderTheKeyIsSeenAnew() {
+    void anotherObjectUnderTheKeyIsSeenAgain() {
         start();
         putOrphan();
         live(50_000);

@@ -43,15 +43,15 @@ class TailMemoryTest {
         Tails tails = new Tails(32 * MIB, 100);
         long before = usedBytes();
         ByteBuffer batch = TestBatches.batch(0, 1, 0, BATCH_BYTES - 61, random);
-        long greatest = 0;
+        long max = 0;
         for (int i = 0; i < count; i++) {
             tails.append(i % 100, copyOf(batch));
-            greatest = Math.max(greatest, tails.memory.totalBytes());
+            max = Math.max(max, tails.memory.totalBytes());
             if (i % 20_000 == 19_999) {
                 tails.commitAll();
             }
         }
-        assertThat(greatest).isLessThan(32 * MIB + MIB);
+        assertThat(max).isLessThan(32 * MIB + MIB);
         long charged = tails.memory.totalBytes();
         long used = usedBytes() - before;
         System.out.printf(
@@ -136,7 +136,7 @@ class TailMemoryTest {
     }
 
     @Test
-    void slabsAreUsedAgainAndGivenUpForLargerBatches() {
+    void slabsAreUsedAgainAndReleasedForLargerBatches() {
         Tails tails = new Tails(8 * MIB, 1);
         for (int i = 0; i < 100_000; i++) {
             tails.append(0, copyOf(TestBatches.batch(0, 1, 0, 39, random)));
@@ -208,9 +208,9 @@ class TailMemoryTest {
     void appendsExceedTheLimitByOneFrameOrSlabAtMost() {
         for (int frameBytes : new int[] {0, TailSlabs.SLAB_BYTES, 1 << 20, 3 << 20}) {
             Tails tails = new Tails(4 * MIB, 3);
-            boolean isRefused = false;
+            boolean isRejected = false;
             long brought = frameBytes == 0 ? TailSlabs.SLAB_BYTES : frameBytes;
-            for (int i = 0; !isRefused; i++) {
+            for (int i = 0; !isRejected; i++) {
                 TestFrame frame = new TestFrame(Math.max(frameBytes, 8192));
                 ByteBuffer batch = TestBatches.batch(0, 1, 0, frameBytes == 0 ? random.nextInt(2000) : 6000, random);
                 SharedBytes bytes = frameBytes == 0 ? copyOf(batch) : frame.part(batch);
@@ -218,7 +218,7 @@ class TailMemoryTest {
                 try {
                     tails.append(i % 3, bytes);
                 } catch (FreshetException e) {
-                    isRefused = true;
+                    isRejected = true;
                     assertThat(e.kind()).isEqualTo(ErrorKind.THROTTLED);
                     assertThat(before + batch.remaining() + TailEntry.OVERHEAD_BYTES)
                             .isGreaterThan(4 * MIB);

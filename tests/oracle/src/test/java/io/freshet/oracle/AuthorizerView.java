@@ -63,7 +63,7 @@ final class AuthorizerView {
                 acls.stream().map(AclBindingDeleteResult::new).toList());
     }
 
-    /** Closing it waits for its answers. */
+    /** Closing the client waits for pending responses. */
     private static Admin admin(RemoteCluster cluster) {
         return Admin.create(Map.of("bootstrap.controllers", cluster.controllerAddress()));
     }

@@ -21,7 +21,7 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.common.KRaftVersion;
 
-/** What tests ask a broker object: its configuration and ports, and what its metadata say. */
+/** The parts of a broker object that tests access: its configuration, ports and metadata. */
 final class BrokerView {
     private BrokerView() {}
 
@@ -51,7 +51,7 @@ final class BrokerView {
             case "dataPlaneRequestProcessor" -> apis(id, cluster);
             case "credentialProvider" -> users(id, cluster);
             case "tokenCache" -> tokens(id, cluster);
-            case "metrics" -> LoginCounts.of(id, cluster).asMetrics();
+            case "metrics" -> AuthenticationCounts.of(id, cluster).asMetrics();
             default -> null;
         });
     }
@@ -75,7 +75,7 @@ final class BrokerView {
                 call -> Utils.mkProperties(Map.of("cleanup.policy", "compact")));
     }
 
-    /** Kafka's own cache, filled anew for each question. */
+    /** Kafka's own cache, rebuilt for each call. */
     static KRaftMetadataCache metadata(int id, RemoteCluster cluster) {
         return Views.of(KRaftMetadataCache.class, (method, call) -> {
             KRaftMetadataCache cache = new KRaftMetadataCache(id, () -> KRaftVersion.LATEST_PRODUCTION);

@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  * standard input is closed then. {@code io.freshet.tests.host.ClusterHost} describes its requests.
  */
 final class ClusterHostProcess {
-    /** Where the module {@code tests} is built, seen from this module's folder. */
+    /** The build directory of the {@code tests} module, resolved from this module's directory. */
     private static final Path TESTS = Path.of("..", "target").toAbsolutePath().normalize();
 
     private static final List<String> JVM_OPTIONS =
             List.of("-Xmx1g", "-XX:MaxDirectMemorySize=2g", "-XX:+UseParallelGC");
 
     private final PrintStream requests;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
     private final Path log;
 
-    /** Starts it; its log becomes {@code servers.log} in {@code folder}. */
-    ClusterHostProcess(Path folder) {
-        log = folder.resolve("servers.log");
+    /** Starts it; its log becomes {@code servers.log} in {@code directory}. */
+    ClusterHostProcess(Path directory) {
+        log = directory.resolve("servers.log");
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>(List.of(java.toString()));
         command.addAll(JVM_OPTIONS);
@@ -52,7 +52,7 @@ final class ClusterHostProcess {
             Process process =
                     new ProcessBuilder(command).redirectError(log.toFile()).start();
             requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-            answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+            responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -66,18 +66,18 @@ final class ClusterHostProcess {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Sends a request and returns the answer. */
-    synchronized String ask(String... request) {
+    /** Sends a request and returns the response. */
+    synchronized String send(String... request) {
         requests.println(String.join(" ", request));
-        @Nullable String answer;
+        @Nullable String response;
         try {
-            answer = answers.readLine();
+            response = responses.readLine();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (answer == null || !answer.startsWith("ok")) {
-            throw new IllegalStateException(String.join(" ", request) + ": " + answer + "; see " + log);
+        if (response == null || !response.startsWith("ok")) {
+            throw new IllegalStateException(String.join(" ", request) + ": " + response + "; see " + log);
         }
-        return answer.substring("ok".length()).trim();
+        return response.substring("ok".length()).trim();
     }
 }

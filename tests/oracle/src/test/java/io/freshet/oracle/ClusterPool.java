@@ -14,37 +14,37 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * One cluster for each set of server properties that tests ask for. It is emptied between two tests; if that fails, or needs
- * rights, or a broker was stopped, or too many run, the cluster is closed, and
- * the next test gets a new one. One test runs at a time.
+ * Keeps one cluster for each set of server properties that tests request, and empties it between tests. If that fails or requires
+ * permissions, a broker was stopped, or too many clusters are running, the cluster is closed and the next test gets a new one. Tests run
+ * one at a time.
  */
 final class ClusterPool {
-    private static final int MOST_BROKERS = 8;
+    private static final int MAX_BROKERS = 8;
 
     private record Key(int brokers, Map<String, String> settings) {}
 
     private static final ClusterPool INSTANCE = new ClusterPool();
 
-    private final Path folder = Path.of("target", "servers").toAbsolutePath();
+    private final Path directory = Path.of("target", "servers").toAbsolutePath();
     private final ClusterHostProcess host;
     private final Map<Key, RemoteCluster> idle = new LinkedHashMap<>();
     private int opened;
 
     private ClusterPool() {
         try {
-            Utils.delete(folder.toFile()); // what an earlier run has left to be looked at
-            Files.createDirectories(folder);
+            Utils.delete(directory.toFile()); // what an earlier run has left to be looked at
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        host = new ClusterHostProcess(folder);
+        host = new ClusterHostProcess(directory);
     }
 
     static ClusterPool get() {
         return INSTANCE;
     }
 
-    /** An empty cluster that nobody else uses until it is given back. */
+    /** Returns an empty cluster for exclusive use until it is released. */
     synchronized RemoteCluster take(int brokers, Map<String, String> settings) {
         RemoteCluster found = idle.remove(new Key(brokers, settings));
         if (found != null) {
@@ -52,7 +52,7 @@ final class ClusterPool {
         }
         Iterator<Map.Entry<Key, RemoteCluster>> oldest = idle.entrySet().iterator();
         int running = brokers + idle.keySet().stream().mapToInt(Key::brokers).sum();
-        while (running > MOST_BROKERS && oldest.hasNext()) {
+        while (running > MAX_BROKERS && oldest.hasNext()) {
             Map.Entry<Key, RemoteCluster> victim = oldest.next();
             victim.getValue().close();
             running -= victim.getKey().brokers();
@@ -61,10 +61,10 @@ final class ClusterPool {
         return open(brokers, settings);
     }
 
-    /** A new cluster; whoever does not give it back closes it. */
+    /** Starts a new cluster, which the caller must release or close. */
     synchronized RemoteCluster open(int brokers, Map<String, String> settings) {
         opened++;
-        return new RemoteCluster(host, folder.resolve("cluster-" + opened), brokers, new TreeMap<>(settings));
+        return new RemoteCluster(host, directory.resolve("cluster-" + opened), brokers, new TreeMap<>(settings));
     }
 
     synchronized void giveBack(

@@ -32,9 +32,9 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /** Takes away what a test has left in a cluster: groups, topics, dynamic configurations, quotas, ACLs, users. */
 final class ClusterSweeper {
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
-    /** Where a value comes from that somebody has set while the cluster ran. */
+    /** The sources of values that were set at runtime. */
     private static final Set<ConfigSource> DYNAMIC = Set.of(
             ConfigSource.DYNAMIC_BROKER_CONFIG,
             ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG,
@@ -138,6 +138,6 @@ final class ClusterSweeper {
     }
 
     private static <T> T get(KafkaFuture<T> future) throws ExecutionException, InterruptedException, TimeoutException {
-        return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -46,7 +46,7 @@ public final class HarnessCluster implements AutoCloseable {
             @Override
             public Double value() {
                 return brokerIds.stream()
-                        .mapToDouble(id -> LoginCounts.of(id, cluster).count("expired"))
+                        .mapToDouble(id -> AuthenticationCounts.of(id, cluster).count("expired"))
                         .sum();
             }
         });

@@ -26,17 +26,17 @@ final class RemoteCluster {
     static final int CONTROLLER_ID = 3000;
 
     private final ClusterHostProcess host;
-    private final Path folder;
+    private final Path directory;
     private final String clusterId;
     private final Properties settings = new Properties();
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
 
     /** @param settings as {@code io.freshet.tests.host.HostedSettings} reads them */
-    RemoteCluster(ClusterHostProcess host, Path folder, int brokers, Map<String, String> settings) {
+    RemoteCluster(ClusterHostProcess host, Path directory, int brokers, Map<String, String> settings) {
         this.host = host;
-        this.folder = folder;
+        this.directory = directory;
         set(settings);
-        clusterId = ask("open", brokers);
+        clusterId = send("open", brokers);
         IntStream.range(0, brokers).forEach(running::add);
     }
 
@@ -44,15 +44,15 @@ final class RemoteCluster {
     void set(Map<String, String> more) {
         settings.putAll(more);
         try (Writer writer =
-                Files.newBufferedWriter(Files.createDirectories(folder).resolve("server.properties"))) {
+                Files.newBufferedWriter(Files.createDirectories(directory).resolve("server.properties"))) {
             settings.store(writer, null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String ask(String request, int number) {
-        return host.ask(request, folder.toString(), Integer.toString(number));
+    private String send(String request, int number) {
+        return host.send(request, directory.toString(), Integer.toString(number));
     }
 
     String clusterId() {
@@ -61,7 +61,7 @@ final class RemoteCluster {
 
     /** Where a node listens, or did so before it was stopped. */
     int port(int id, ListenerName listener) {
-        return Stream.of(ask("listeners", id).split(","))
+        return Stream.of(send("listeners", id).split(","))
                 .filter(one -> one.startsWith(listener.value() + "://"))
                 .map(one -> Integer.valueOf(one.substring(one.lastIndexOf(':') + 1)))
                 .findFirst()
@@ -77,12 +77,12 @@ final class RemoteCluster {
     }
 
     String httpUrl(int id) {
-        return ask("http", id);
+        return send("http", id);
     }
 
     /** The metadata that a node has now. */
     MetadataImage image(int id) {
-        String[] words = ask("image", id).split(" ");
+        String[] words = send("image", id).split(" ");
         MetadataDelta delta =
                 new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
         Stream.of(words)
@@ -101,19 +101,19 @@ final class RemoteCluster {
     /** Stops a broker if it runs. */
     void stop(int id) {
         if (running.remove(id)) {
-            ask("stop", id);
+            send("stop", id);
         }
     }
 
     /** Starts a broker unless it runs. */
     void start(int id) {
         if (!runs(id)) {
-            ask("start", id);
+            send("start", id);
             running.add(id);
         }
     }
 
     void close() {
-        host.ask("close", folder.toString());
+        host.send("close", directory.toString());
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a test of Kafka's sees of our servers: all that can be learnt and done from outside their process. */
 final class ServerCluster implements ClusterInstance {
-    private static final int PATIENCE_MS = 30_000;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final ClusterConfig config;
     private final Map<String, String> settings;
@@ -50,12 +50,12 @@ final class ServerCluster implements ClusterInstance {
                 "listener.security.protocol.map",
                 listener + ":" + config.brokerSecurityProtocol() + ",CONTROLLER:PLAINTEXT");
         if (config.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
-            addLogins(settings);
+            addAuthentication(settings);
         }
     }
 
     /** The users that Kafka's own test clusters have. */
-    private static void addLogins(Map<String, String> settings) {
+    private static void addAuthentication(Map<String, String> settings) {
         settings.putIfAbsent("authorizer.class.name", StandardAuthorizer.class.getName());
         settings.putIfAbsent("super.users", "User:ANONYMOUS;User:" + JaasUtils.KAFKA_PLAIN_ADMIN);
         settings.put("sasl.enabled.mechanisms", "PLAIN");
@@ -120,7 +120,7 @@ final class ServerCluster implements ClusterInstance {
     public void shutdownBroker(int id) {
         running().stop(id);
         await("the fencing of broker " + id)
-                .atMost(Duration.ofMillis(PATIENCE_MS))
+                .atMost(Duration.ofMillis(TIMEOUT_MS))
                 .until(() -> brokers.keySet().stream()
                         .allMatch(other ->
                                 running().image(other).cluster().broker(id).fenced()));
@@ -204,7 +204,7 @@ final class ServerCluster implements ClusterInstance {
             TestUtils.waitForCondition(
                     () -> admin.describeCluster().nodes().get().size()
                             == aliveBrokers().size(),
-                    PATIENCE_MS,
+                    TIMEOUT_MS,
                     "Not all brokers are ready");
         }
     }
@@ -214,7 +214,7 @@ final class ServerCluster implements ClusterInstance {
         TestUtils.waitForCondition(
                 () -> aliveBrokers().values().stream()
                         .noneMatch(broker -> broker.metadataCache().contains(topic)),
-                PATIENCE_MS,
+                TIMEOUT_MS,
                 topic + " has not been deleted");
     }
 

@@ -8,30 +8,33 @@ import org.jspecify.annotations.Nullable;
 import org.mockito.invocation.InvocationOnMock;
 import org.mockito.stubbing.Answer;
 
-/** Objects of Kafka's server that tests look into, answered from outside our process. All else fails, and names what the test wanted. */
+/**
+ * Stubs for the Kafka server objects that tests inspect, served from outside the Freshet process. Any other call fails with a message that
+ * identifies it.
+ */
 final class Views {
     private Views() {}
 
-    /** What a method returns, by its name; anything if it returns nothing, null if it cannot be said or done from outside. */
-    interface Answers {
+    /** Provides a method's result by method name: any value for a void method, or null if it cannot be implemented externally. */
+    interface Responses {
         @Nullable
         Object of(String method, InvocationOnMock call) throws Throwable;
     }
 
-    static <T> T of(Class<T> type, Answers answers) {
+    static <T> T of(Class<T> type, Responses responses) {
         return mock(type, withSettings().stubOnly().defaultAnswer(call -> {
             String method = call.getMethod().getName();
-            Object answer = method.equals("toString") ? type.getSimpleName() : answers.of(method, call);
-            if (answer == null) {
+            Object response = method.equals("toString") ? type.getSimpleName() : responses.of(method, call);
+            if (response == null) {
                 throw new UnsupportedOperationException(
                         "The test looks into the server's process: " + type.getSimpleName() + "." + method);
             }
-            return call.getMethod().getReturnType() == void.class ? null : answer;
+            return call.getMethod().getReturnType() == void.class ? null : response;
         }));
     }
 
-    /** One that answers a single method. */
-    static <T> T of(Class<T> type, String only, Answer<?> answer) {
-        return of(type, (method, call) -> method.equals(only) ? answer.answer(call) : null);
+    /** A stub that implements a single method. */
+    static <T> T of(Class<T> type, String only, Answer<?> response) {
+        return of(type, (method, call) -> method.equals(only) ? response.answer(call) : null);
     }
 }

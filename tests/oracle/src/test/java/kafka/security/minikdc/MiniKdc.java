@@ -19,24 +19,24 @@ import org.jspecify.annotations.NullMarked;
 public final class MiniKdc {
     private static final String REALM = "EXAMPLE.COM";
 
-    private static final Path FOLDER = Path.of("target", "kerberos").toAbsolutePath();
+    private static final Path DIRECTORY = Path.of("target", "kerberos").toAbsolutePath();
     private static final SimpleKdcServer SERVER = open();
 
-    public MiniKdc(Properties unusedSettings, File unusedFolder) {}
+    public MiniKdc(Properties unusedSettings, File unusedDirectory) {}
 
     public static Properties createConfig() {
         return new Properties();
     }
 
-    /** The file that tells clients where the server is. */
+    /** The client configuration file with the server's address. */
     public static Path configuration() {
-        return FOLDER.resolve("krb5.conf");
+        return DIRECTORY.resolve("krb5.conf");
     }
 
     private static SimpleKdcServer open() {
         try {
             SimpleKdcServer server = new SimpleKdcServer();
-            server.setWorkDir(Files.createDirectories(FOLDER).toFile());
+            server.setWorkDir(Files.createDirectories(DIRECTORY).toFile());
             server.setKdcRealm(REALM);
             server.setKdcHost("127.0.0.1");
             server.setAllowUdp(false);

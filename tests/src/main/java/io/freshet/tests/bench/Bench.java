@@ -132,7 +132,7 @@ public final class Bench {
                 on.deleteTopic(topic);
             }
             if (loads.contains("fsync" + partitions)) {
-                // Freshet syncs every acknowledged byte anyway; Kafka does when it is told to
+                // Freshet always syncs acknowledged data; Kafka must be configured to do so.
                 String topic = "fsync-" + partitions + "-" + round;
                 on.createTopic(topic, partitions, kind.equals("kafka") ? Map.of("flush.messages", "1") : Map.of());
                 note(
@@ -233,7 +233,7 @@ public final class Bench {
         });
     }
 
-    /** Runnable threads of the whole machine, a minute's average: a figure taken under somebody else's load tells little. */
+    /** The machine's one-minute load average. Results measured under unrelated load are unreliable. */
     private static String hostLoad() {
         return String.format(
                 Locale.ROOT,
@@ -265,7 +265,7 @@ public final class Bench {
         return sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2];
     }
 
-    /** Starts either server on a data folder of its own. */
+    /** Starts either server with its own data directory. */
     private record Launcher(
             Path freshetHome, Path kafkaLib, Path work, TlsAccess tls, int tlsPort, List<String> overrides) {
         /** How clients reach the listener with TLS of the server that runs. */

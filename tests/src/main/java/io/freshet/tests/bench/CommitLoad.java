@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Commits offsets of a group one after the other, each when the last one is answered. Used by one thread. */
+/** Commits a group's offsets sequentially, waiting for each response. Not thread-safe. */
 final class CommitLoad {
     private static final long MAX_MICROS = 60_000_000L;
 

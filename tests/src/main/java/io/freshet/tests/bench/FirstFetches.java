@@ -87,7 +87,7 @@ final class FirstFetches {
         System.out.println();
     }
 
-    /** The greatest number of requests of which each began after the previous one ended. */
+    /** The length of the longest sequence of requests in which each began after the previous one ended. */
     private static int longestSequence(List<TimedRead> byEnd, long beginNanos) {
         int count = 0;
         long previousEnd = beginNanos;

@@ -22,8 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures how soon the console of a big cluster shows something after a start: its first answers, each the first of its kind in the process,
- * and the first paint in a browser. Started by {@code tests/bench/firstlook.sh}.
+ * Measures how soon the console of a large cluster shows data after startup: the first response of each type in the process, and the first
+ * paint in a browser. Started by {@code tests/bench/firstlook.sh}.
  */
 public final class FirstLookBench {
     private static final int AT_ONCE = 500;
@@ -41,7 +41,7 @@ public final class FirstLookBench {
 
     private FirstLookBench() {}
 
-    /** Arguments: distribution, folder for data, topics, groups, rounds, and a command that opens a page in a browser, perhaps empty. */
+    /** Arguments: distribution, data directory, topics, groups, rounds, and a command that opens a page in a browser (may be empty). */
     public static void main(String[] a) throws Exception {
         Path home = Path.of(a[0]);
         Path work = Path.of(a[1]);
@@ -110,10 +110,10 @@ public final class FirstLookBench {
                 .build();
         HttpClient http = HttpClient.newHttpClient();
         long begin = System.nanoTime();
-        HttpResponse<byte[]> answer = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         double millis = (System.nanoTime() - begin) / 1e6;
-        if (answer.statusCode() != 200) {
-            throw new IllegalStateException(page + " answered " + answer.statusCode());
+        if (response.statusCode() != 200) {
+            throw new IllegalStateException(page + " answered " + response.statusCode());
         }
         return millis;
     }

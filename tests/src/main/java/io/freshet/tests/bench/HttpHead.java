@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** First line and header fields of a request or an answer; names in lower case. */
+/** The start line and headers of a request or response. Header names are lowercase. */
 record HttpHead(String start, Map<String, String> fields) {
     /** Null when the connection ends before it. */
     static @Nullable HttpHead read(InputStream in) throws IOException {

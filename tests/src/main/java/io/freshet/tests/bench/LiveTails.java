@@ -86,18 +86,18 @@ final class LiveTails implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + httpPort + "/api/" + path))
                 .header("Accept-Encoding", "gzip")
                 .build();
-        HttpResponse<InputStream> answer = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-        boolean isCompressed = answer.headers().firstValue("Content-Encoding").isPresent();
-        try (InputStream body = isCompressed ? new GZIPInputStream(answer.body()) : answer.body()) {
+        HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        boolean isCompressed = response.headers().firstValue("Content-Encoding").isPresent();
+        try (InputStream body = isCompressed ? new GZIPInputStream(response.body()) : response.body()) {
             String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            if (answer.statusCode() != 200) {
-                throw new IOException("HTTP " + answer.statusCode() + ": " + text);
+            if (response.statusCode() != 200) {
+                throw new IOException("HTTP " + response.statusCode() + ": " + text);
             }
             return text;
         }
     }
 
-    /** Closes them and says how many records all of them have shown; fails if one was refused. */
+    /** Closes the live views and returns the total number of records that they showed. Fails if one was rejected. */
     long end() throws Exception {
         close();
         Exception failed = failure.get();

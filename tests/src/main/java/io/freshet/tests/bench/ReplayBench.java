@@ -36,9 +36,9 @@ public final class ReplayBench {
 
     /**
      * @param home the distribution
-     * @param work folder for data, empty
+     * @param work an empty data directory
      * @param mib cold data
-     * @param readers how often it is replayed at the same time
+     * @param readers the number of concurrent replays
      * @param replayRate MiB/s of all readers together; 0 for no limit
      * @param tailRate MiB/s of the steady load
      * @param lingerMs of the steady load's producer

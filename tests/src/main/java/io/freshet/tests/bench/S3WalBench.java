@@ -53,7 +53,7 @@ public final class S3WalBench {
     /**
      * @param home the distribution
      * @param storeClassPath class path of the S3 server
-     * @param work folder for data, empty
+     * @param work an empty data directory
      * @param stores of direct and latency
      * @param loads of idle, trickle, outage, defaults, commits, transactions, and numbers of MiB/s
      * @param seconds length of each timed load
@@ -103,14 +103,14 @@ public final class S3WalBench {
     }
 
     private void run(String kind) throws Exception {
-        Path folder = options.work().resolve(kind);
-        Files.createDirectories(folder);
+        Path directory = options.work().resolve(kind);
+        Files.createDirectories(directory);
         try (StoreProcess store = StoreProcess.start(
                         options.storeClassPath(),
-                        folder.resolve("s3"),
-                        folder.resolve("s3.log"),
+                        directory.resolve("s3"),
+                        directory.resolve("s3.log"),
                         kind.equals("direct") ? 0 : 7);
-                ServerProcess server = startServer(store, folder)) {
+                ServerProcess server = startServer(store, directory)) {
             Workloads on = new Workloads(server);
             on.createTopic("warm-up", PARTITIONS, Map.of());
             on.produceAtRate("warm-up", 8 * 1024, Duration.ofSeconds(10), PRODUCERS, options.producer());
@@ -128,13 +128,13 @@ public final class S3WalBench {
         }
     }
 
-    private ServerProcess startServer(StoreProcess store, Path folder) throws IOException, InterruptedException {
+    private ServerProcess startServer(StoreProcess store, Path directory) throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
         List<String> command = new ArrayList<>(List.of(
                 options.home().resolve("bin/freshet").toString(),
                 "up",
                 "--data",
-                folder.resolve("data").toString(),
+                directory.resolve("data").toString(),
                 "--port",
                 Integer.toString(port),
                 "--http-port",
@@ -144,7 +144,8 @@ public final class S3WalBench {
                 "--bucket",
                 store.uri()));
         options.overrides().forEach(each -> command.add("--override=" + each));
-        return ServerProcess.start("freshet", command, StoreProcess.credentials(), folder.resolve("freshet.log"), port);
+        return ServerProcess.start(
+                "freshet", command, StoreProcess.credentials(), directory.resolve("freshet.log"), port);
     }
 
     /** A load of {@code mibPerSecond}, or "trickle": five records a second. */
@@ -187,7 +188,7 @@ public final class S3WalBench {
         }
     }
 
-    /** One producer as Kafka delivers it, at full speed: what it has on its way is all that a slot can hold. */
+    /** One unthrottled producer with Kafka's defaults. Its in-flight data limits the size of a slot. */
     private void defaults(String kind, StoreProcess store, Workloads on) throws Exception {
         on.createTopic("defaults", 8, Map.of());
         store.reset();
@@ -259,8 +260,8 @@ public final class S3WalBench {
     }
 
     /**
-     * A client that has its five requests on their way keeps further records to itself: what the lane adds is seen by one that
-     * sends single records beside it.
+     * A client with five requests in flight buffers further records, so a second client that sends single records measures the latency that
+     * the WAL adds.
      */
     private void latencyRow(Load done, Line put, @Nullable WriteClock clock) {
         int ageMs = S3WalConfig.Batching.DEFAULT.maxAgeMs();

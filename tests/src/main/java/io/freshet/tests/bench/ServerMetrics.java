@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 
-/** What a server says of itself under {@code /metrics}, at one moment. */
+/** A snapshot of a server's {@code /metrics} endpoint. */
 final class ServerMetrics {
     private static final String BUCKET = "_bucket{";
     private static final String BOUND = "le=\"";
@@ -35,7 +35,7 @@ final class ServerMetrics {
         return values(beginning).sum();
     }
 
-    /** The greatest of them. */
+    /** The maximum of the matching values. */
     double max(String beginning) {
         return values(beginning).max().orElse(Double.NaN);
     }

@@ -29,7 +29,7 @@ final class ServerProcess implements AutoCloseable {
         this.bootstrap = bootstrap;
     }
 
-    /** Starts {@code command} with its output in {@code log} and waits until it answers as a Kafka cluster. */
+    /** Starts {@code command} with its output in {@code log}, and waits until it responds to Kafka requests. */
     static ServerProcess start(String name, List<String> command, Map<String, String> environment, Path log, int port)
             throws IOException, InterruptedException {
         ProcessBuilder builder =
@@ -38,7 +38,7 @@ final class ServerProcess implements AutoCloseable {
         Process process = builder.start();
         ServerProcess server = new ServerProcess(name, process, "127.0.0.1:" + port);
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-        while (!isListening(port) || !server.answers()) {
+        while (!isListening(port) || !server.responds()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 server.close();
                 throw new IOException(name + " did not start; see " + log);
@@ -79,7 +79,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private boolean answers() throws InterruptedException {
+    private boolean responds() throws InterruptedException {
         Properties properties = new Properties();
         properties.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, "2000");

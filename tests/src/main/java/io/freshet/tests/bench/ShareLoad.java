@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /** The consumers of one share group, which read a topic from its beginning and accept each record with the next poll. */
 final class ShareLoad {
     private static final int CONSUMERS = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final String bootstrap;
     private final String topic;
@@ -73,7 +73,7 @@ final class ShareLoad {
     }
 
     private void consume() {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (KafkaShareConsumer<byte[], byte[]> consumer = new KafkaShareConsumer<>(
                 Map.of("bootstrap.servers", bootstrap, "group.id", group),
                 new ByteArrayDeserializer(),

@@ -15,7 +15,7 @@ final class StoreCounters {
 
     private static final class Count {
         private long requests;
-        private long refused;
+        private long rejected;
         private long bytes;
         private final Histogram micros = new Histogram(MAX_MICROS, 3);
     }
@@ -23,10 +23,10 @@ final class StoreCounters {
     private final Map<String, Count> counts = new TreeMap<>();
     private final Deque<StoreProcess.TimedRead> recentReads = new ArrayDeque<>();
 
-    synchronized void add(StoreRequest request, long bytes, long tookNanos, boolean isRefused) {
+    synchronized void add(StoreRequest request, long bytes, long tookNanos, boolean isRejected) {
         Count count = counts.computeIfAbsent(request.prefix() + " " + request.kind(), name -> new Count());
         count.requests++;
-        count.refused += isRefused ? 1 : 0;
+        count.rejected += isRejected ? 1 : 0;
         count.bytes += bytes;
         count.micros.recordValue(Math.min(MAX_MICROS, tookNanos / 1000));
         boolean isRead = request.kind() == StoreRequest.Kind.GET || request.kind() == StoreRequest.Kind.HEAD;
@@ -50,7 +50,7 @@ final class StoreCounters {
         counts.clear();
     }
 
-    /** A line for each: prefix, kind, requests, refused ones, bytes, p50 and p99 in ms. */
+    /** One line per counter: prefix, kind, requests, rejected requests, bytes, p50 and p99 in ms. */
     synchronized String text() {
         StringBuilder text = new StringBuilder();
         counts.forEach((name, count) -> text.append(String.format(
@@ -58,7 +58,7 @@ final class StoreCounters {
                 "%s %d %d %d %.2f %.2f%n",
                 name,
                 count.requests,
-                count.refused,
+                count.rejected,
                 count.bytes,
                 count.micros.getValueAtPercentile(50) / 1000.0,
                 count.micros.getValueAtPercentile(99) / 1000.0)));

@@ -50,7 +50,7 @@ final class StoreLatency {
         return new StoreLatency(isAcrossZones ? Model.EXPRESS_ACROSS_ZONES : Model.EXPRESS, seed);
     }
 
-    /** Milliseconds that a request with {@code bytes} of body or answer takes. */
+    /** The latency in milliseconds of a request that sends or receives {@code bytes}. */
     double drawMs(StoreRequest.Kind kind, long bytes) {
         if (model == Model.NONE) {
             return 0;

@@ -36,18 +36,18 @@ public final class StoreProcess implements AutoCloseable {
      * @param classPath of the tests, with the S3 server
      * @param latencySeed 0 for no latency
      */
-    public static StoreProcess start(String classPath, Path folder, Path log, long latencySeed) throws IOException {
-        return start(classPath, folder, log, latencySeed, List.of());
+    public static StoreProcess start(String classPath, Path directory, Path log, long latencySeed) throws IOException {
+        return start(classPath, directory, log, latencySeed, List.of());
     }
 
     /** The same with further JVM options. */
-    public static StoreProcess start(String classPath, Path folder, Path log, long latencySeed, List<String> jvm)
+    public static StoreProcess start(String classPath, Path directory, Path log, long latencySeed, List<String> jvm)
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvm);
         command.addAll(List.of("-Xmx768m", "-cp", classPath, "io.freshet.tests.S3ServerProcess"));
-        command.addAll(List.of(folder.toString(), BUCKET, Long.toString(latencySeed)));
+        command.addAll(List.of(directory.toString(), BUCKET, Long.toString(latencySeed)));
         Process process =
                 new ProcessBuilder(command).redirectError(log.toFile()).start();
         BufferedReader output =
@@ -89,12 +89,12 @@ public final class StoreProcess implements AutoCloseable {
 
     /** Requests since the last reset. */
     Requests requests() throws IOException, InterruptedException {
-        return ask("counts");
+        return query("counts");
     }
 
-    /** The same, and begins anew. */
+    /** Returns the counts and resets them. */
     Requests reset() throws IOException, InterruptedException {
-        return ask("reset");
+        return query("reset");
     }
 
     /** A GET or HEAD of a data object. The times are those of {@link System#nanoTime}, which all processes share on Linux. */
@@ -119,7 +119,7 @@ public final class StoreProcess implements AutoCloseable {
                 .body();
     }
 
-    private Requests ask(String what) throws IOException, InterruptedException {
+    private Requests query(String what) throws IOException, InterruptedException {
         String text = get(what);
         List<Line> lines = new ArrayList<>();
         text.lines()
@@ -135,7 +135,7 @@ public final class StoreProcess implements AutoCloseable {
         return new Requests(lines);
     }
 
-    /** Requests of one kind under one prefix; refused ones are among the requests. */
+    /** The requests of one kind under one prefix, including rejected ones. */
     record Line(
             String prefix,
             StoreRequest.Kind kind,
@@ -183,7 +183,7 @@ public final class StoreProcess implements AutoCloseable {
         }
     }
 
-    /** Stops the process where it stands (SIGSTOP): connections stay open and nothing answers. */
+    /** Suspends the process with SIGSTOP. Connections stay open but receive no responses. */
     void pause() throws IOException, InterruptedException {
         signal("STOP");
     }

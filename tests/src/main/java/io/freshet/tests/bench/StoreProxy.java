@@ -17,10 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before an S3 server: passes every request on, counts it, and holds its answer back until the time has passed that {@link
- * StoreLatency} drew. A thread for each connection, so that a slow answer delays only those behind it on the same connection, as
- * HTTP does. {@code GET /-/counts} answers with the counters, {@code /-/reset} sets them to zero, and {@code /-/reads}
- * lists the latest reads of data objects.
+ * A proxy for an S3 server that forwards and counts each request, and delays its response to the latency sampled from {@link StoreLatency}.
+ * It uses one thread per connection, so a slow response delays only later ones on the same connection, as in HTTP. {@code GET /-/counts}
+ * returns the counters, {@code /-/reset} resets them, and {@code /-/reads} lists the latest reads of data objects.
  */
 public final class StoreProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -113,21 +112,21 @@ public final class StoreProxy implements AutoCloseable {
         link.toServer.flush();
         StoreRequest what = StoreRequest.of(line[0], line[1], seen.toByteArray());
 
-        HttpHead answer = HttpHead.require(link.fromServer);
-        while (answer.start().startsWith("HTTP/1.1 100")) {
-            answer = HttpHead.require(link.fromServer);
+        HttpHead response = HttpHead.require(link.fromServer);
+        while (response.start().startsWith("HTTP/1.1 100")) {
+            response = HttpHead.require(link.fromServer);
         }
-        boolean hasBody = !line[0].equals("HEAD") && !answer.start().matches("HTTP/1.1 (204|304).*");
-        long bytes = Math.max(sentBytes, hasBody ? answer.length() : 0);
+        boolean hasBody = !line[0].equals("HEAD") && !response.start().matches("HTTP/1.1 (204|304).*");
+        long bytes = Math.max(sentBytes, hasBody ? response.length() : 0);
         holdUntil(beganNanos + (long) (latency.drawMs(what.kind(), bytes) * 1e6));
-        boolean isRefused = !answer.start().matches("HTTP/1.1 (2\\d\\d|404).*");
-        counters.add(what, bytes, System.nanoTime() - beganNanos, isRefused);
-        answer.write(link.toClient);
+        boolean isRejected = !response.start().matches("HTTP/1.1 (2\\d\\d|404).*");
+        counters.add(what, bytes, System.nanoTime() - beganNanos, isRejected);
+        response.write(link.toClient);
         if (hasBody) {
-            copyBody(answer, link.fromServer, link.toClient, null);
+            copyBody(response, link.fromServer, link.toClient, null);
         }
         link.toClient.flush();
-        return !"close".equalsIgnoreCase(answer.fields().get("connection"));
+        return !"close".equalsIgnoreCase(response.fields().get("connection"));
     }
 
     static void holdUntil(long dueNanos) {

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * One request to an S3 server, as its head (and, for a deletion of many keys, its body) tells.
+ * An S3 request, classified by its head and, for a batch delete, its body.
  *
- * @param prefix the first folder of the key: wal, data, meta or relay; "other" if there is none of these
+ * @param prefix the first segment of the key: wal, data, meta or relay; otherwise "other"
  */
 record StoreRequest(Kind kind, String prefix) {
     /** What a request is billed as: PUT to COMPLETE and LIST as writes, GET and HEAD as reads, DELETE not at all. */

@@ -65,7 +65,7 @@ final class TailLoad implements AutoCloseable {
         phase = new Phase();
     }
 
-    /** Ends the phase; records still on their way are not counted. */
+    /** Ends the phase. Records in flight are not counted. */
     Latencies endPhase() {
         Phase done = phase;
         phase = new Phase();

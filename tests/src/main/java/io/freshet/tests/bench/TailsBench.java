@@ -16,7 +16,7 @@ public final class TailsBench {
 
     private TailsBench() {}
 
-    /** Arguments: distribution, folder for data, live views, MiB/s, linger.ms, seconds of a phase, rounds. */
+    /** Arguments: distribution, data directory, live views, MiB/s, linger.ms, seconds of a phase, rounds. */
     public static void main(String[] a) throws Exception {
         Path work = Path.of(a[1]);
         int tails = Integer.parseInt(a[2]);

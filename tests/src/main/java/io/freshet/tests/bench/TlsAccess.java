@@ -16,11 +16,11 @@ final class TlsAccess {
         this.keys = keys;
     }
 
-    /** Makes the key in {@code folder}, with the JDK's own tool. */
-    static TlsAccess create(Path folder) throws IOException, InterruptedException {
-        Path keys = folder.resolve("server.p12");
+    /** Makes the key in {@code directory}, with the JDK's own tool. */
+    static TlsAccess create(Path directory) throws IOException, InterruptedException {
+        Path keys = directory.resolve("server.p12");
         Files.deleteIfExists(keys);
-        Process made = new ProcessBuilder(
+        Process created = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
                         "-genkeypair",
@@ -41,10 +41,10 @@ final class TlsAccess {
                         "-storepass",
                         PASSWORD)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("keytool.log").toFile())
+                .redirectOutput(directory.resolve("keytool.log").toFile())
                 .start();
-        if (made.waitFor() != 0) {
-            throw new IOException("keytool made no key; see " + folder.resolve("keytool.log"));
+        if (created.waitFor() != 0) {
+            throw new IOException("keytool made no key; see " + directory.resolve("keytool.log"));
         }
         return new TlsAccess(keys);
     }

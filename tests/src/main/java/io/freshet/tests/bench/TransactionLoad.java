@@ -72,9 +72,9 @@ final class TransactionLoad {
             producer.send(record(topic));
         }
         producer.flush();
-        long askedAt = System.nanoTime();
+        long requestedAt = System.nanoTime();
         producer.commitTransaction();
-        note(commits, askedAt);
+        note(commits, requestedAt);
     }
 
     private static void note(Histogram histogram, long sinceNanos) {

@@ -50,9 +50,9 @@ final class Workloads {
     }
 
     /**
-     * Creates a topic and appends one record to each partition. Without that, a pipelining idempotent producer may have its
-     * first batch refused by a broker that does not know the topic yet and its second one accepted: the first one is then
-     * out of sequence for ever (seen with Kafka).
+     * Creates a topic and appends one record to each partition. Otherwise a broker that does not know the topic yet may reject the first
+     * batch of a pipelining idempotent producer and accept the second, which leaves the first permanently out of sequence (observed with
+     * Kafka).
      */
     void createTopic(String topic, int partitions, Map<String, String> configs)
             throws ExecutionException, InterruptedException {

@@ -17,8 +17,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a record of 1 KiB to each partition of a topic at a steady pace, at most one at a time, for a second at most and never again, and
- * keeps when each partition has acknowledged something sent after a mark. One thread, and the producer's for its answers.
+ * Produces a 1 KiB record to each partition of a topic at a fixed interval, with at most one in flight, a one-second timeout and no
+ * retries. Records when each partition acknowledged a record that was sent after a mark. Uses one thread, plus the producer's for
+ * callbacks.
  */
 public final class WriteClock implements AutoCloseable {
     private static final int RECORD_BYTES = 1024;
@@ -29,7 +30,7 @@ public final class WriteClock implements AutoCloseable {
     private final int partitions;
     private final Duration interval;
     private final KafkaProducer<byte[], byte[]> producer;
-    private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
     private final AtomicLongArray firstNanos;
     private final Thread thread = new Thread(this::run, "write-clock");
     private volatile Histogram latencies = new SynchronizedHistogram(MAX_MICROS, 3);
@@ -101,7 +102,7 @@ public final class WriteClock implements AutoCloseable {
         long dueNanos = System.nanoTime();
         while (!isClosed) {
             for (int partition = 0; partition < partitions; partition++) {
-                if (underWay.add(partition)) {
+                if (inProgress.add(partition)) {
                     send(partition);
                 }
             }
@@ -117,19 +118,19 @@ public final class WriteClock implements AutoCloseable {
         try {
             producer.send(
                     new ProducerRecord<>(topic, partition, null, new byte[RECORD_BYTES]),
-                    (metadata, error) -> answered(partition, sentNanos, error));
+                    (metadata, error) -> onResponse(partition, sentNanos, error));
         } catch (KafkaException e) {
-            answered(partition, sentNanos, e);
+            onResponse(partition, sentNanos, e);
         }
     }
 
-    private void answered(int partition, long sentNanos, @Nullable Exception error) {
+    private void onResponse(int partition, long sentNanos, @Nullable Exception error) {
         if (error == null && sentNanos - markNanos >= 0) {
             long nowNanos = System.nanoTime();
             firstNanos.compareAndSet(partition, 0, nowNanos);
             latencies.recordValue(Math.min((nowNanos - sentNanos) / 1000, MAX_MICROS));
         }
-        underWay.remove(partition);
+        inProgress.remove(partition);
     }
 
     @Override

@@ -8,9 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds a history, line by line, into what each key's log must have been, and reports what cannot have been. Sorting is all
- * that costs more than linear time. Offsets may have gaps (markers of transactions); what is "skipped" is a value that
- * somebody saw, or was promised, there.
+ * Reconstructs each key's log from a history, line by line, and reports anomalies. It runs in linear time except for sorting. Offsets may
+ * have gaps because of transaction markers, so a value counts as "skipped" only if it was read or acknowledged at that offset.
  */
 public final class Checker {
     private final Findings findings = new Findings();
@@ -99,17 +98,17 @@ public final class Checker {
 
     /** The history is over. */
     public Verdict finish() {
-        transactions.judge();
-        keys.values().forEach(log -> log.judge(totals));
+        transactions.evaluate();
+        keys.values().forEach(log -> log.evaluate(totals));
         Map<String, long[]> offsets = new HashMap<>();
         keys.forEach((key, log) -> offsets.put(key, log.offsets()));
         for (Session.Jump jump : jumps) {
-            judge(jump, offsets.getOrDefault(jump.key(), new long[0]));
+            evaluate(jump, offsets.getOrDefault(jump.key(), new long[0]));
         }
         return new Verdict(findings, totals);
     }
 
-    private void judge(Session.Jump jump, long[] offsets) {
+    private void evaluate(Session.Jump jump, long[] offsets) {
         @Nullable Long next = KeyLog.next(offsets, jump.from());
         if (next != null && next < jump.to()) {
             findings.add(

@@ -54,7 +54,7 @@ final class Flow {
     }
 
     /** Takes away, again and again, what nothing comes before; what is left hangs on a circle. */
-    void judge(Findings findings) {
+    void evaluate(Findings findings) {
         int[] waitsFor = before.stream().mapToInt(List::size).toArray();
         Deque<Integer> free = new ArrayDeque<>();
         for (int i = 0; i < waitsFor.length; i++) {

@@ -21,7 +21,7 @@ public final class HistoryWriter implements AutoCloseable {
         this.json = json;
     }
 
-    /** Begins {@code path} anew. */
+    /** Creates or truncates {@code path}. */
     public static HistoryWriter create(Path path) throws IOException {
         BufferedWriter file = Files.newBufferedWriter(path, StandardCharsets.UTF_8);
         JsonGenerator json = new JsonFactory().createGenerator(file);

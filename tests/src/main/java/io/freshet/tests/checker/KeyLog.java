@@ -96,14 +96,14 @@ final class KeyLog {
     }
 
     /** Judges each value, when the history is over. */
-    void judge(Totals totals) {
+    void evaluate(Totals totals) {
         fates.forEach((value, fate) -> {
-            judge(value, fate);
+            evaluate(value, fate);
             totals.add(fate);
         });
     }
 
-    private void judge(long value, Fate fate) {
+    private void evaluate(long value, Fate fate) {
         if (fate.isPolled() && !fate.isInvoked) {
             findings.add(Anomaly.UNSENT_READ, "%s offset %d holds %d", key, fate.offset, value);
         }

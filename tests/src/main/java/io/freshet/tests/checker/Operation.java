@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One line of a history: a client begins or ends something. A process does one thing after the other.
+ * One line of a history: the start or end of a client operation. The operations of a process are sequential.
  *
- * @param index position in the history, from 0
- * @param timeNanos since the history's begin
- * @param process number of the client; one that crashed never comes again
- * @param steps records in the client's own order; those of an invocation are what it is about to send
- * @param keys of an assignment or subscription, what was asked for; of a poll, the keys whose positions were set anew before it
- * @param error why it did not end well; empty if it did
+ * @param index the position in the history, starting at 0
+ * @param timeNanos the time since the start of the history
+ * @param process the client's number, which is not reused after a crash
+ * @param steps records in the client's order; for an invocation, those that it is about to send
+ * @param keys for an assignment or subscription, the requested keys; for a poll, the keys whose positions were reset before it
+ * @param error the cause of the failure; empty on success
  */
 public record Operation(
         long index,
@@ -32,7 +32,7 @@ public record Operation(
         OK,
         /** It was certainly not done; a step with an offset was. */
         FAIL,
-        /** Nobody knows whether it was done; a step with an offset was. */
+        /** The outcome is unknown, except that steps with an offset succeeded. */
         INFO
     }
 

@@ -17,7 +17,7 @@ public record Step(boolean isSend, String key, long offset, long value) {
         return new Step(true, key, offset, value);
     }
 
-    /** A send that has not been answered, or not with an offset. */
+    /** A send for which no offset has been returned. */
     public static Step send(String key, long value) {
         return new Step(true, key, UNKNOWN, value);
     }

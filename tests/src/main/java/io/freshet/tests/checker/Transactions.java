@@ -24,7 +24,7 @@ final class Transactions {
         this.findings = findings;
     }
 
-    /** Nobody can have read its sends yet. */
+    /** The transaction's records cannot have been read yet. */
     void committing(Operation transaction) {
         for (Step step : transaction.steps()) {
             if (fate(step).isPolled()) {
@@ -57,7 +57,7 @@ final class Transactions {
     }
 
     /** All polls have been seen. */
-    void judge() {
+    void evaluate() {
         List<Operation> committed = new ArrayList<>();
         for (Operation transaction : perhapsCommitted) {
             if (isCommitted(transaction)) {
@@ -65,7 +65,7 @@ final class Transactions {
             }
         }
         consumed(committed);
-        new Flow(committed).judge(findings);
+        new Flow(committed).evaluate(findings);
     }
 
     private boolean isCommitted(Operation transaction) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one server one thing at a time over a plain socket and notes error codes and offsets of the answer as text. */
+/** Sends sequential requests to one server over a plain socket, and records the error codes and offsets of each response as text. */
 final class ErrorCells {
     private static final Pattern FIELDS = Pattern.compile(
             "\\b(errorCode|topicErrorCode|baseOffset|offset|leaderEpoch|endOffset|lowWatermark|highWatermark|logStartOffset"
@@ -42,7 +42,7 @@ final class ErrorCells {
         return lines;
     }
 
-    /** Sends {@code body} on a connection of its own and notes the answer as a cell. */
+    /** Sends {@code body} on a new connection and records the response as a cell. */
     @Nullable
     AbstractResponse cell(String name, ApiKeys api, int version, ApiMessage body) throws IOException {
         AbstractResponse response = send(api, (short) version, body);
@@ -50,7 +50,7 @@ final class ErrorCells {
         return response;
     }
 
-    /** Null if the server ended the connection or did not answer. */
+    /** Returns null if the server closed the connection or did not respond. */
     @Nullable
     AbstractResponse send(ApiKeys api, short version, ApiMessage body) throws IOException {
         ByteBuffer header = MessageUtil.toByteBufferAccessor(
@@ -66,11 +66,11 @@ final class ErrorCells {
                 .putInt(header.remaining() + bytes.remaining())
                 .put(header)
                 .put(bytes);
-        byte[] answer = exchange(frame.array());
-        if (answer == null) {
+        byte[] response = exchange(frame.array());
+        if (response == null) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(answer);
+        ByteBuffer in = ByteBuffer.wrap(response);
         ResponseHeader.parse(in, api.responseHeaderVersion(version));
         return AbstractResponse.parseResponse(api, new ByteBufferAccessor(in), version);
     }
@@ -80,9 +80,9 @@ final class ErrorCells {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream().write(frame);
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            byte[] answer = new byte[in.readInt()];
-            in.readFully(answer);
-            return answer;
+            byte[] response = new byte[in.readInt()];
+            in.readFully(response);
+            return response;
         } catch (EOFException | SocketException | SocketTimeoutException e) {
             return null;
         }

@@ -34,14 +34,14 @@ final class OffsetErrors {
                                         .setTimestamp(time))))));
     }
 
-    private void leaderEpoch(String name, String topic, int partition, int current, int asked) throws IOException {
+    private void leaderEpoch(String name, String topic, int partition, int current, int requested) throws IOException {
         var topics = new OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection();
         topics.add(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
                 .setTopic(topic)
                 .setPartitions(List.of(new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
                         .setPartition(partition)
                         .setCurrentLeaderEpoch(current)
-                        .setLeaderEpoch(asked))));
+                        .setLeaderEpoch(requested))));
         cells.cell(
                 "leader epoch " + name,
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,

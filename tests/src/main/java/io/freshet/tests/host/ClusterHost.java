@@ -13,16 +13,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Runs clusters as lines on its standard input ask, and answers each with a line: {@code ok} and what was asked for, or
- * {@code failed} and why. It ends with its input, hence never outlives who started it.
+ * Runs clusters, controlled by lines on standard input. Each request gets a one-line response: {@code ok} with the result, or
+ * {@code failed} with the reason. The process exits at the end of its input, so it never outlives its parent.
  *
  * <table>
- * <caption>Requests; a cluster is named by its folder, which holds no spaces</caption>
- * <tr><td>{@code open FOLDER N}</td><td>a new cluster of N brokers with the settings in {@code FOLDER/server.properties}; answers its id</td></tr>
- * <tr><td>{@code stop FOLDER ID}, {@code start FOLDER ID}</td><td>one of its brokers</td></tr>
- * <tr><td>{@code listeners FOLDER ID}, {@code http FOLDER ID}</td><td>where a node listens</td></tr>
- * <tr><td>{@code image FOLDER ID}</td><td>the metadata that a node has</td></tr>
- * <tr><td>{@code close FOLDER}</td><td>the whole cluster; its files stay</td></tr>
+ *   <caption>Requests; a cluster is identified by its directory, which must not contain spaces</caption>
+ *   <tr><td>{@code open DIR N}</td><td>starts a cluster of N brokers with the settings in {@code DIR/server.properties}, and returns its
+ *     ID</td></tr>
+ *   <tr><td>{@code stop DIR ID}, {@code start DIR ID}</td><td>stops or starts a broker</td></tr>
+ *   <tr><td>{@code listeners DIR ID}, {@code http DIR ID}</td><td>returns a node's addresses</td></tr>
+ *   <tr><td>{@code image DIR ID}</td><td>returns a node's metadata</td></tr>
+ *   <tr><td>{@code close DIR}</td><td>stops the cluster and keeps its files</td></tr>
  * </table>
  */
 public final class ClusterHost {
@@ -31,18 +32,18 @@ public final class ClusterHost {
     private ClusterHost() {}
 
     public static void main(String[] arguments) throws IOException {
-        PrintStream answers = System.out;
-        System.setOut(System.err); // logs must not mix with answers
+        PrintStream responses = System.out;
+        System.setOut(System.err); // keep logs out of responses
         ClusterHost host = new ClusterHost();
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-            answers.println(host.answer(line.split(" ")));
-            answers.flush();
+            responses.println(host.handle(line.split(" ")));
+            responses.flush();
         }
         Runtime.getRuntime().halt(0);
     }
 
-    private String answer(String[] request) {
+    private String handle(String[] request) {
         try {
             return "ok " + serve(request[0], request[1], request.length > 2 ? Integer.parseInt(request[2]) : 0);
         } catch (IOException | RuntimeException e) {
@@ -51,33 +52,33 @@ public final class ClusterHost {
         }
     }
 
-    private String serve(String request, String folder, int number) throws IOException {
+    private String serve(String request, String directory, int number) throws IOException {
         return switch (request) {
             case "open" -> {
-                clusters.put(folder, new HostedCluster(Path.of(folder), number));
-                yield find(folder).clusterId();
+                clusters.put(directory, new HostedCluster(Path.of(directory), number));
+                yield find(directory).clusterId();
             }
             case "start" -> {
-                find(folder).start(number);
+                find(directory).start(number);
                 yield "";
             }
             case "stop" -> {
-                find(folder).stop(number);
+                find(directory).stop(number);
                 yield "";
             }
             case "close" -> {
-                find(folder).close();
-                clusters.remove(folder);
+                find(directory).close();
+                clusters.remove(directory);
                 yield "";
             }
-            case "listeners" -> find(folder).listeners(number);
-            case "http" -> find(folder).httpUrl(number);
-            case "image" -> find(folder).image(number);
+            case "listeners" -> find(directory).listeners(number);
+            case "http" -> find(directory).httpUrl(number);
+            case "image" -> find(directory).image(number);
             default -> throw new IllegalArgumentException("unknown request " + request);
         };
     }
 
-    private HostedCluster find(String folder) {
-        return requireNonNull(clusters.get(folder), "no cluster in " + folder);
+    private HostedCluster find(String directory) {
+        return requireNonNull(clusters.get(directory), "no cluster in " + directory);
     }
 }

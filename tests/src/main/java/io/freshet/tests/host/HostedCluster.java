@@ -46,7 +46,7 @@ final class HostedCluster implements AutoCloseable {
     /** Kafka's tests, which are of an older release, know the records of this version. */
     private static final MetadataVersion KNOWN_TO_TESTS = MetadataVersion.IBP_4_2_IV1;
 
-    private final Path folder;
+    private final Path directory;
     private final String clusterId = Uuid.randomUuid().toString();
     private final String controllerAddress;
     private final NodeServer controller;
@@ -54,13 +54,13 @@ final class HostedCluster implements AutoCloseable {
     /** Where nodes listen; stopped ones do so again. */
     private final Map<Integer, String> listeners = new ConcurrentHashMap<>();
 
-    /** Formats and starts the controller and {@code brokers} brokers, with the {@link HostedSettings} in {@code folder}. */
-    HostedCluster(Path folder, int brokers) throws IOException {
-        this.folder = folder;
+    /** Formats and starts the controller and {@code brokers} brokers, with the {@link HostedSettings} in {@code directory}. */
+    HostedCluster(Path directory, int brokers) throws IOException {
+        this.directory = directory;
         int port = freePort();
         controllerAddress = HOST + ":" + port;
         listeners.put(CONTROLLER_ID, CONTROLLER_LISTENER + "://" + controllerAddress);
-        HostedSettings settings = HostedSettings.read(folder);
+        HostedSettings settings = HostedSettings.read(directory);
         settings.setSystemProperties();
         ServerConfig config = configOf(CONTROLLER_ID);
         MetadataFormat.format(
@@ -80,7 +80,7 @@ final class HostedCluster implements AutoCloseable {
     }
 
     private ServerConfig configOf(int id) {
-        return HostedSettings.read(folder).ofNode(id, controllerAddress, listeners.get(id));
+        return HostedSettings.read(directory).ofNode(id, controllerAddress, listeners.get(id));
     }
 
     /** Starts a new broker, or a stopped one on the ports that it had. */
@@ -120,7 +120,7 @@ final class HostedCluster implements AutoCloseable {
         return broker(id).httpUrl().orElseThrow();
     }
 
-    /** What a node knows: its offset in the metadata log, then Kafka's records in Base64. The controller answers for stopped ones. */
+    /** A node's metadata: its offset in the metadata log, then Kafka's records in Base64. For a stopped node, returns the controller's. */
     String image(int id) {
         MetadataImage image = (running.containsKey(id) ? broker(id) : controller).image();
         RecordListWriter writer = new RecordListWriter();

@@ -20,23 +20,24 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a test asks of a cluster: the file {@code server.properties} in its folder. Plain keys are for all nodes; others begin with a scope.
+ * The settings that a test requests, from {@code server.properties} in the cluster's directory. Plain keys apply to all nodes; others begin
+ * with a scope.
  *
  * <table>
- * <caption>Scopes</caption>
- * <tr><td>{@code 1@}</td><td>for node 1 alone</td></tr>
- * <tr><td>{@code feature@}</td><td>features that are to have another level than usual</td></tr>
- * <tr><td>{@code scram@}</td><td>first users, as {@code kafka-storage.sh --add-scram} takes them</td></tr>
- * <tr><td>{@code system@}</td><td>properties of the JVM, such as the name of its JAAS file</td></tr>
+ *   <caption>Scopes</caption>
+ *   <tr><td>{@code 1@}</td><td>for node 1 alone</td></tr>
+ *   <tr><td>{@code feature@}</td><td>features with a non-default level</td></tr>
+ *   <tr><td>{@code scram@}</td><td>first users, as {@code kafka-storage.sh --add-scram} takes them</td></tr>
+ *   <tr><td>{@code system@}</td><td>properties of the JVM, such as the name of its JAAS file</td></tr>
  * </table>
  */
-record HostedSettings(Path folder, Map<String, String> asked) {
+record HostedSettings(Path directory, Map<String, String> requested) {
     static final int CONTROLLER_ID = 3000;
     static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final String JAAS_FILE = "java.security.auth.login.config";
     private static final long MIB = 1 << 20;
 
-    /** Keys whose job others do here. The first is misspelt in Kafka's tests, and we refuse what looks so. */
+    /** Keys that other keys replace here. The first is misspelled in Kafka's tests, and Freshet rejects apparent misspellings. */
     private static final Set<String> LEFT_OUT = Set.of(
             "log.unclean.leader.election.enable",
             "controller.quorum.voters",
@@ -60,14 +61,14 @@ record HostedSettings(Path folder, Map<String, String> asked) {
             Map.entry("cache.tail.bytes", Long.toString(48 * MIB)),
             Map.entry("cache.block.bytes", Long.toString(32 * MIB)));
 
-    static HostedSettings read(Path folder) {
+    static HostedSettings read(Path directory) {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(folder.resolve("server.properties"))) {
+        try (Reader reader = Files.newBufferedReader(directory.resolve("server.properties"))) {
             properties.load(reader);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new HostedSettings(folder, Utils.propsToStringMap(properties));
+        return new HostedSettings(directory, Utils.propsToStringMap(properties));
     }
 
     Beginning beginning() {
@@ -85,7 +86,7 @@ record HostedSettings(Path folder, Map<String, String> asked) {
     }
 
     private Map<String, String> scoped(String scope) {
-        return asked.entrySet().stream()
+        return requested.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(scope))
                 .collect(Collectors.toMap(entry -> entry.getKey().substring(scope.length()), Map.Entry::getValue));
     }
@@ -93,15 +94,15 @@ record HostedSettings(Path folder, Map<String, String> asked) {
     /** @param listeners in the place of those that the test asks for */
     ServerConfig ofNode(int id, String controllerAddress, @Nullable String listeners) {
         Map<String, String> values = new HashMap<>(DEFAULTS);
-        values.putAll(asked);
+        values.putAll(requested);
         values.putAll(scoped(id + "@"));
         values.keySet().removeIf(key -> key.contains("@") || LEFT_OUT.contains(key));
         values.put("process.roles", id == CONTROLLER_ID ? "controller" : "broker");
         values.put("node.id", Integer.toString(id));
         values.put("controller.listener.names", CONTROLLER_LISTENER);
         values.put("controller.quorum.bootstrap.servers", controllerAddress);
-        values.put("log.dirs", folder.resolve("node-" + id).toString());
-        values.put("storage.uri", folder.resolve("objects").toUri().toString());
+        values.put("log.dirs", directory.resolve("node-" + id).toString());
+        values.put("storage.uri", directory.resolve("objects").toUri().toString());
         // Kafka's tests count the connections to a broker, and do not expect the controller's probes.
         values.put("broker.session.revocation.enable", "false");
         if ("false".equals(values.get("controlled.shutdown.enable"))) {

@@ -34,17 +34,17 @@ record Abilities(Set<Disruption.Kind> kinds, Optional<Namespaces> namespaces, Li
         List<String> missing = new ArrayList<>();
         Optional<Namespaces> namespaces = Optional.empty();
         if (kinds.stream().anyMatch(OF_NETWORKS::contains)) {
-            Namespaces.Permission permission = Namespaces.ask();
+            Namespaces.Permission permission = Namespaces.query();
             if (permission instanceof Namespaces.Permission.Granted granted) {
                 namespaces = Optional.of(granted.namespaces());
-            } else if (permission instanceof Namespaces.Permission.Refused refused) {
+            } else if (permission instanceof Namespaces.Permission.Rejected rejected) {
                 kinds.removeAll(OF_NETWORKS);
-                missing.add(refused.reason());
+                missing.add(rejected.reason());
             }
         }
-        if (kinds.contains(Disruption.Kind.CLOCK) && FakeClocks.refusal().isPresent()) {
+        if (kinds.contains(Disruption.Kind.CLOCK) && FakeClocks.rejection().isPresent()) {
             kinds.remove(Disruption.Kind.CLOCK);
-            missing.add(FakeClocks.refusal().get());
+            missing.add(FakeClocks.rejection().get());
         }
         return new Abilities(kinds, namespaces, missing);
     }

@@ -59,62 +59,63 @@ public final class CheckerMain {
     private static boolean run(CheckerOptions options, Abilities abilities) throws Exception {
         String kept = options.text("check");
         if (!kept.isEmpty()) {
-            return judge(Path.of(kept), Map.of(), List.of());
+            return evaluate(Path.of(kept), Map.of(), List.of());
         }
         OUT.println("seed " + options.seed());
         abilities.missing().forEach(reason -> OUT.println("NOT DONE: " + reason));
         return options.text("bootstrap").isEmpty() ? runOwn(options, abilities) : runOn(options);
     }
 
-    private static Path historyFile(CheckerOptions options, Path folder) throws Exception {
+    private static Path historyFile(CheckerOptions options, Path directory) throws Exception {
         String given = options.text("history");
-        Path file = given.isEmpty() ? folder.resolve("history.jsonl") : Path.of(given);
+        Path file = given.isEmpty() ? directory.resolve("history.jsonl") : Path.of(given);
         OUT.println("history " + file.toAbsolutePath());
         return file;
     }
 
-    private static boolean judge(Path history, Map<String, Long> clientErrors, List<String> problems) throws Exception {
+    private static boolean evaluate(Path history, Map<String, Long> clientErrors, List<String> problems)
+            throws Exception {
         Checker.Verdict verdict = HistoryReader.check(history);
         Verdicts.print(OUT, verdict, clientErrors, problems);
         return verdict.isGood() && problems.isEmpty();
     }
 
-    /** On somebody's cluster, without disruptions. */
+    /** Runs against an existing cluster, without disruptions. */
     private static boolean runOn(CheckerOptions options) throws Exception {
         Path history = historyFile(options, Files.createTempDirectory("freshet-check"));
         try (Workload workload = Workload.start(options.workload(options.text("bootstrap"), Map.of()), history)) {
             LockSupport.parkNanos(Duration.ofSeconds(options.number("seconds")).toNanos());
             List<String> problems = workload.finish(Duration.ofSeconds(options.number("final-seconds")));
-            return judge(history, workload.errors(), problems);
+            return evaluate(history, workload.errors(), problems);
         }
     }
 
     /** On a cluster and a store of its own. */
     private static boolean runOwn(CheckerOptions options, Abilities abilities) throws Exception {
-        Path folder = Path.of(options.text("work")).toAbsolutePath();
-        Files.createDirectories(folder);
-        Path history = historyFile(options, folder);
+        Path directory = Path.of(options.text("work")).toAbsolutePath();
+        Files.createDirectories(directory);
+        Path history = historyFile(options, directory);
         List<String> zones = options.zones();
         int brokers = Math.max((int) options.number("brokers"), zones.size());
         Optional<PrivateNetwork> network =
-                Enclosed.isEnclosed() ? Optional.of(PrivateNetwork.make(brokers)) : Optional.empty();
+                Enclosed.isEnclosed() ? Optional.of(PrivateNetwork.create(brokers)) : Optional.empty();
         Optional<FakeClocks> clocks = abilities.kinds().contains(Disruption.Kind.CLOCK)
-                ? Optional.of(FakeClocks.in(folder.resolve("clocks")))
+                ? Optional.of(FakeClocks.in(directory.resolve("clocks")))
                 : Optional.empty();
         String storeHost = network.map(PrivateNetwork::storeHost).orElse("127.0.0.1");
         try (StoreProcess s3 = StoreProcess.start(
                         System.getProperty("java.class.path"),
-                        folder.resolve("s3"),
-                        folder.resolve("s3.log"),
+                        directory.resolve("s3"),
+                        directory.resolve("s3.log"),
                         options.number("store-latency"),
                         StoreProcess.LIGHT_JVM);
-                WalStoreGroup walStores =
-                        WalStoreGroup.start(folder, storeHost, options.isExpress() ? WalPlacement.EXPRESS_STORES : 0);
+                WalStoreGroup walStores = WalStoreGroup.start(
+                        directory, storeHost, options.isExpress() ? WalPlacement.EXPRESS_STORES : 0);
                 FaultProxy proxy = FaultProxy.start(InetAddress.getByName(storeHost), s3.port());
                 Cluster cluster = Cluster.start(
                         new Cluster.Plan(
                                 Path.of(options.text("distribution")),
-                                folder.resolve("fleet"),
+                                directory.resolve("fleet"),
                                 brokers,
                                 settings(options, s3.uriAt(storeHost, proxy.port()), walStores),
                                 StoreProcess.credentials(),
@@ -127,7 +128,7 @@ public final class CheckerMain {
                     + abilities.kinds());
             Optional<ExpressFaults> express = options.isExpress()
                     ? Optional.of(new ExpressFaults(
-                            cluster, walStores, folder.resolve("s3").resolve(StoreProcess.BUCKET)))
+                            cluster, walStores, directory.resolve("s3").resolve(StoreProcess.BUCKET)))
                     : Optional.empty();
             return disrupt(options, abilities, cluster, proxy, express, history);
         }
@@ -174,7 +175,7 @@ public final class CheckerMain {
             List<String> errors = cluster.errorLines();
             OUT.println(errors.size() + " lines of level ERROR in the servers' logs");
             errors.stream().limit(20).forEach(OUT::println);
-            return judge(history, workload.errors(), problems);
+            return evaluate(history, workload.errors(), problems);
         }
     }
 }

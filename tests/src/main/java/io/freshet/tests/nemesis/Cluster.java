@@ -3,8 +3,8 @@ package io.freshet.tests.nemesis;
 
 import io.freshet.cli.KafkaStorage;
 import io.freshet.cli.local.NodeProcess;
-import io.freshet.command.local.Fleet;
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalCluster;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.io.Reader;
@@ -34,7 +34,7 @@ public final class Cluster implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(300);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
     private static final int CONTROLLERS = 3;
-    private static final int MOST_STARTS = 3;
+    private static final int MAX_STARTS = 3;
     private static final String HEAP = "-Xms128m -Xmx640m -XX:MaxDirectMemorySize=1g";
 
     private final Plan plan;
@@ -51,18 +51,18 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * What a cluster consists of.
+     * The specification of a cluster.
      *
-     * @param distribution the unpacked one
-     * @param folder empty
-     * @param settings over those of a fleet
-     * @param environment of the processes
-     * @param network empty: all are on this machine's loopback interface
-     * @param clocks empty: all have the machine's clock
+     * @param distribution the unpacked distribution
+     * @param directory an empty directory
+     * @param settings override the defaults of a local cluster
+     * @param environment the environment of the processes
+     * @param network if empty, all nodes use the loopback interface
+     * @param clocks if empty, all nodes use the system clock
      */
     public record Plan(
             Path distribution,
-            Path folder,
+            Path directory,
             int brokers,
             Map<String, String> settings,
             Map<String, String> environment,
@@ -71,32 +71,32 @@ public final class Cluster implements AutoCloseable {
         /** On the loopback interface, with the machine's clock. */
         public Plan(
                 Path distribution,
-                Path folder,
+                Path directory,
                 int brokers,
                 Map<String, String> settings,
                 Map<String, String> environment) {
-            this(distribution, folder, brokers, settings, environment, Optional.empty(), Optional.empty());
+            this(distribution, directory, brokers, settings, environment, Optional.empty(), Optional.empty());
         }
 
         /** The same, each node in its own place of {@code network}. */
         public Plan in(NodeNetwork network) {
-            return new Plan(distribution, folder, brokers, settings, environment, Optional.of(network), clocks);
+            return new Plan(distribution, directory, brokers, settings, environment, Optional.of(network), clocks);
         }
 
         /** The same, each node with a clock of its own. */
         public Plan with(FakeClocks clocks) {
-            return new Plan(distribution, folder, brokers, settings, environment, network, Optional.of(clocks));
+            return new Plan(distribution, directory, brokers, settings, environment, network, Optional.of(clocks));
         }
 
-        private Fleet fleet() {
-            return Fleet.create(folder, brokers, 0, settings, this::hosts);
+        private LocalCluster cluster() {
+            return LocalCluster.create(directory, brokers, 0, settings, this::hosts);
         }
 
-        private FleetNode.Hosts hosts(int id) {
-            return network.map(each -> each.hosts(id)).orElse(FleetNode.Hosts.LOCAL);
+        private LocalClusterNode.Hosts hosts(int id) {
+            return network.map(each -> each.hosts(id)).orElse(LocalClusterNode.Hosts.LOCAL);
         }
 
-        private NodeProcess process(FleetNode node, Path installed) throws IOException {
+        private NodeProcess process(LocalClusterNode node, Path installed) throws IOException {
             List<String> command = new ArrayList<>(
                     network.map(each -> each.launcher(node.id())).orElse(List.of()));
             command.add(installed.resolve("bin/freshet").toString());
@@ -107,7 +107,7 @@ public final class Cluster implements AutoCloseable {
             Map<String, String> all = new HashMap<>();
             all.put("JAVA_HOME", System.getProperty("java.home"));
             all.put("KAFKA_HEAP_OPTS", HEAP);
-            all.put("LOG_DIR", folder.toString());
+            all.put("LOG_DIR", directory.toString());
             all.putAll(environment);
             if (clocks.isPresent()) {
                 all.putAll(clocks.get().environment(id));
@@ -118,19 +118,27 @@ public final class Cluster implements AutoCloseable {
 
     /** The same as {@link #start(Plan)}, on the loopback interface, with the machine's clock. */
     public static Cluster start(
-            Path distribution, Path folder, int brokers, Map<String, String> settings, Map<String, String> environment)
+            Path distribution,
+            Path directory,
+            int brokers,
+            Map<String, String> settings,
+            Map<String, String> environment)
             throws IOException, InterruptedException {
-        return start(new Plan(distribution, folder, brokers, settings, environment));
+        return start(new Plan(distribution, directory, brokers, settings, environment));
     }
 
     /** The same with three more nodes, numbers 1 to 3, that vote and serve no clients; none of the brokers votes. */
     public static Cluster startWithControllers(
-            Path distribution, Path folder, int brokers, Map<String, String> settings, Map<String, String> environment)
+            Path distribution,
+            Path directory,
+            int brokers,
+            Map<String, String> settings,
+            Map<String, String> environment)
             throws IOException, InterruptedException {
-        Plan plan = new Plan(distribution, folder, CONTROLLERS + brokers, settings, environment);
-        Fleet fleet = plan.fleet();
+        Plan plan = new Plan(distribution, directory, CONTROLLERS + brokers, settings, environment);
+        LocalCluster cluster = plan.cluster();
         Set<Integer> controllers = new HashSet<>();
-        for (FleetNode node : fleet.nodes().subList(0, CONTROLLERS)) {
+        for (LocalClusterNode node : cluster.nodes().subList(0, CONTROLLERS)) {
             configure(
                     node,
                     Map.of(
@@ -140,10 +148,10 @@ public final class Cluster implements AutoCloseable {
                             "CONTROLLER://localhost:" + node.controllerPort()));
             controllers.add(node.id());
         }
-        return start(plan, fleet, controllers);
+        return start(plan, cluster, controllers);
     }
 
-    private static Properties configuration(FleetNode node) throws IOException {
+    private static Properties configuration(LocalClusterNode node) throws IOException {
         Properties values = new Properties();
         try (Reader reader = Files.newBufferedReader(node.propertiesFile())) {
             values.load(reader);
@@ -151,7 +159,7 @@ public final class Cluster implements AutoCloseable {
         return values;
     }
 
-    private static void configure(FleetNode node, Map<String, String> settings) throws IOException {
+    private static void configure(LocalClusterNode node, Map<String, String> settings) throws IOException {
         Properties values = configuration(node);
         values.putAll(settings);
         try (Writer writer = Files.newBufferedWriter(node.propertiesFile())) {
@@ -161,17 +169,17 @@ public final class Cluster implements AutoCloseable {
 
     /** Makes, formats and starts the nodes, and waits until they serve. */
     public static Cluster start(Plan plan) throws IOException, InterruptedException {
-        return start(plan, plan.fleet(), Set.of());
+        return start(plan, plan.cluster(), Set.of());
     }
 
     /** The same, with settings that differ between nodes. */
-    public static Cluster start(Plan plan, Function<FleetNode, Map<String, String>> ownSettings)
+    public static Cluster start(Plan plan, Function<LocalClusterNode, Map<String, String>> ownSettings)
             throws IOException, InterruptedException {
-        Fleet fleet = plan.fleet();
-        for (FleetNode node : fleet.nodes()) {
+        LocalCluster cluster = plan.cluster();
+        for (LocalClusterNode node : cluster.nodes()) {
             configure(node, ownSettings.apply(node));
         }
-        return start(plan, fleet, Set.of());
+        return start(plan, cluster, Set.of());
     }
 
     /** Formats a metadata directory, given the arguments of {@code kafka-storage.sh}. */
@@ -182,19 +190,19 @@ public final class Cluster implements AutoCloseable {
 
     /** The same as {@link #start(Plan)}, for the distribution of another release, which formats the nodes itself. */
     public static Cluster startFormattedBy(Formatter formatter, Plan plan) throws IOException, InterruptedException {
-        return start(plan, plan.fleet(), Set.of(), formatter);
+        return start(plan, plan.cluster(), Set.of(), formatter);
     }
 
-    private static Cluster start(Plan plan, Fleet fleet, Set<Integer> controllers)
+    private static Cluster start(Plan plan, LocalCluster cluster, Set<Integer> controllers)
             throws IOException, InterruptedException {
-        return start(plan, fleet, controllers, KafkaStorage::run);
+        return start(plan, cluster, controllers, KafkaStorage::run);
     }
 
-    private static Cluster start(Plan plan, Fleet fleet, Set<Integer> controllers, Formatter formatter)
+    private static Cluster start(Plan plan, LocalCluster localCluster, Set<Integer> controllers, Formatter formatter)
             throws IOException, InterruptedException {
         List<NodeProcess> nodes = new ArrayList<>();
-        for (FleetNode node : fleet.nodes()) {
-            formatter.format(fleet.formatArguments(node));
+        for (LocalClusterNode node : localCluster.nodes()) {
+            formatter.format(localCluster.formatArguments(node));
             nodes.add(plan.process(node, plan.distribution()));
         }
         Cluster cluster = new Cluster(plan, nodes, controllers);
@@ -224,8 +232,8 @@ public final class Cluster implements AutoCloseable {
     public List<Integer> voters() {
         return nodes.stream()
                 .map(NodeProcess::node)
-                .filter(FleetNode::isVoter)
-                .map(FleetNode::id)
+                .filter(LocalClusterNode::isVoter)
+                .map(LocalClusterNode::id)
                 .toList();
     }
 
@@ -233,7 +241,7 @@ public final class Cluster implements AutoCloseable {
         return nodes.stream()
                 .map(NodeProcess::node)
                 .filter(node -> !controllers.contains(node.id()))
-                .map(FleetNode::bootstrap)
+                .map(LocalClusterNode::bootstrap)
                 .collect(Collectors.joining(","));
     }
 
@@ -252,7 +260,7 @@ public final class Cluster implements AutoCloseable {
         return ids().stream().filter(id -> !controllers.contains(id)).toList();
     }
 
-    /** {@code host:port} of a node's pages. */
+    /** {@code host:port} of a node's HTTP listener. */
     public String http(int id) {
         return node(id).node().hosts().clients() + ":" + node(id).node().httpPort();
     }
@@ -298,7 +306,7 @@ public final class Cluster implements AutoCloseable {
         end(id, node(id)::kill);
     }
 
-    /** SIGTERM, and waits for the clean end; whoever takes too long is killed, and {@link #remarks} says so. */
+    /** Sends SIGTERM and waits for a clean shutdown. A node that takes too long is killed, which {@link #remarks} reports. */
     public void stop(int id) {
         end(id, () -> node(id).stop(STOP_TIMEOUT));
     }
@@ -310,7 +318,7 @@ public final class Cluster implements AutoCloseable {
         try {
             signal.run();
         } catch (FreshetException e) {
-            ProcessHandle handle = process.orElseThrow(() -> e); // it has ended by itself
+            ProcessHandle handle = process.orElseThrow(() -> e); // it has already exited
             remarks.add(String.valueOf(e.getMessage()));
             handle.destroyForcibly();
             handle.onExit().join();
@@ -356,8 +364,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes that should run say that they are ready. A node that gives up while it starts, because it does not reach
-     * its store or the others in time, is started again, as whoever supervises servers does.
+     * Waits until all nodes that should be running are ready. A node that exits during startup, because it cannot reach its store or its
+     * peers in time, is restarted as a supervisor would restart it.
      */
     public void awaitReady() throws IOException {
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
@@ -374,14 +382,14 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Nodes that should run and do not: they ended by themselves, and not while they started. */
+    /** The nodes that exited unexpectedly after startup. */
     List<Integer> fallen() throws IOException {
         List<Integer> fallen = new ArrayList<>();
         for (NodeProcess node : nodes) {
             int id = node.node().id();
             if (wanted.contains(id) && node.find().isEmpty()) {
                 String log = log(id).strip();
-                if (starts.getOrDefault(id, MOST_STARTS) < MOST_STARTS) {
+                if (starts.getOrDefault(id, MAX_STARTS) < MAX_STARTS) {
                     starts.merge(id, 1, Integer::sum);
                     remarks.add("node " + id + " ended while it started, and was started again: "
                             + log.substring(log.lastIndexOf('\n') + 1));

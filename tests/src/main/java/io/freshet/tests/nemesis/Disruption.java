@@ -175,7 +175,7 @@ public interface Disruption {
                 () -> cluster.clocks().set(id, Duration.ZERO));
     }
 
-    /** Nobody listens at the store. */
+    /** The store stops listening for connections. */
     static Disruption outage(FaultProxy store, Duration length) {
         return of(
                 "store GONE for " + length.toSeconds() + " s",

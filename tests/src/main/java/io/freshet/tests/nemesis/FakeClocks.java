@@ -24,15 +24,15 @@ public final class FakeClocks {
     private static final int LOOK_SECONDS = 1;
 
     private final Path library;
-    private final Path folder;
+    private final Path directory;
 
-    private FakeClocks(Path library, Path folder) {
+    private FakeClocks(Path library, Path directory) {
         this.library = library;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** Why clocks cannot be moved here; empty if they can. */
-    public static Optional<String> refusal() throws IOException {
+    public static Optional<String> rejection() throws IOException {
         return library().isPresent()
                 ? Optional.empty()
                 : Optional.of("clocks cannot be moved here: no " + LIBRARY + " under " + PLACES
@@ -54,16 +54,16 @@ public final class FakeClocks {
     }
 
     /**
-     * @param folder for the files
-     * @throws IOException also if {@link #refusal} says why
+     * @param directory the directory for the clock files
+     * @throws IOException also if {@link #rejection} returns a reason
      */
-    public static FakeClocks in(Path folder) throws IOException {
-        Optional<String> refusal = refusal();
-        if (refusal.isPresent()) {
-            throw new IOException(refusal.get());
+    public static FakeClocks in(Path directory) throws IOException {
+        Optional<String> rejection = rejection();
+        if (rejection.isPresent()) {
+            throw new IOException(rejection.get());
         }
-        Files.createDirectories(folder);
-        return new FakeClocks(library().orElseThrow(), folder);
+        Files.createDirectories(directory);
+        return new FakeClocks(library().orElseThrow(), directory);
     }
 
     /**
@@ -86,12 +86,12 @@ public final class FakeClocks {
     }
 
     private Path file(int node) {
-        return folder.resolve("clock-" + node).toAbsolutePath();
+        return directory.resolve("clock-" + node).toAbsolutePath();
     }
 
     /** A node's wall clock is ahead of the true time by {@code ahead}, or behind. */
     public void set(int node, Duration ahead) throws IOException {
-        Path next = folder.resolve("clock-" + node + ".next");
+        Path next = directory.resolve("clock-" + node + ".next");
         Files.writeString(next, (ahead.isNegative() ? "" : "+") + ahead.toSeconds() + "\n");
         Files.move(next, file(node), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

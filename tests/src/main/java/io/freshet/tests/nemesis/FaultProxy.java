@@ -20,9 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stands between a server and its S3 and spoils each request as told. A thread per connection; safe for use by many threads.
- */
+/** A proxy between a server and S3 that injects the configured fault into each request. Uses one thread per connection. Thread-safe. */
 public final class FaultProxy implements AutoCloseable {
     /** What becomes of a request. */
     public enum Fault {
@@ -39,7 +37,7 @@ public final class FaultProxy implements AutoCloseable {
         HANGS,
         /** All is done, and the connection closed without a word. */
         ANSWER_LOST,
-        /** All is done, but a body ends in its middle; answers without a body are lost. */
+        /** The request takes effect, but the response body is truncated. Responses without a body are lost. */
         BODY_CUT,
         /** All is done, half a second late. */
         SLOW,
@@ -108,7 +106,7 @@ public final class FaultProxy implements AutoCloseable {
             socket.setSoLinger(true, 0);
             socket.close();
         } catch (IOException e) {
-            // It has ended by itself.
+            // The socket is already closed.
         }
     }
 
@@ -154,7 +152,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** One request and its answer; false when the connections are to be closed. */
+    /** Forwards one request and its response. Returns false if the connections must be closed. */
     private boolean exchange(Socket client, InputStream fromClient, InputStream fromTarget, OutputStream toTarget)
             throws IOException {
         OutputStream toClient = client.getOutputStream();
@@ -177,8 +175,8 @@ public final class FaultProxy implements AutoCloseable {
         if (present != Fault.NONE) {
             spoiled.incrementAndGet();
         }
-        String refusal = refusal(present);
-        boolean isForwarded = refusal.isEmpty() && present != Fault.HANGS;
+        String rejection = rejection(present);
+        boolean isForwarded = rejection.isEmpty() && present != Fault.HANGS;
         OutputStream sink = isForwarded ? toTarget : OutputStream.nullOutputStream();
         request.writeTo(sink, "expect");
         request.copyBody(fromClient, sink, Long.MAX_VALUE);
@@ -189,11 +187,11 @@ public final class FaultProxy implements AutoCloseable {
         }
         if (!isForwarded) {
             boolean isHead = request.first().startsWith("HEAD");
-            toClient.write(answer(refusal, isHead).getBytes(StandardCharsets.ISO_8859_1));
+            toClient.write(respond(rejection, isHead).getBytes(StandardCharsets.ISO_8859_1));
             toClient.flush();
             return true;
         }
-        return answer(present, request, fromTarget, toClient);
+        return respond(present, request, fromTarget, toClient);
     }
 
     /** Blocks in a read, so that a request uses no CPU while it hangs, and no thread after its client has timed out. */
@@ -208,7 +206,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private boolean answer(Fault present, Head request, InputStream fromTarget, OutputStream toClient)
+    private boolean respond(Fault present, Head request, InputStream fromTarget, OutputStream toClient)
             throws IOException {
         Head response = Head.read(fromTarget);
         if (response == null) {
@@ -231,7 +229,7 @@ public final class FaultProxy implements AutoCloseable {
         return !isLost && !isCut && !"close".equalsIgnoreCase(response.value("connection"));
     }
 
-    private static String refusal(Fault fault) {
+    private static String rejection(Fault fault) {
         return switch (fault) {
             case SLOW_DOWN -> "503 Service Unavailable/SlowDown";
             case DENIED -> "403 Forbidden/AccessDenied";
@@ -241,8 +239,8 @@ public final class FaultProxy implements AutoCloseable {
         };
     }
 
-    private static String answer(String refusal, boolean isHead) {
-        String[] parts = refusal.split("/", 2);
+    private static String respond(String rejection, boolean isHead) {
+        String[] parts = rejection.split("/", 2);
         String body = "<?xml version=\"1.0\" encoding=\"UTF-8\"?><Error><Code>" + parts[1] + "</Code><Message>"
                 + parts[1] + "</Message><RequestId>1</RequestId></Error>";
         return "HTTP/1.1 " + parts[0] + "\r\nContent-Type: application/xml\r\nContent-Length: " + body.length()
@@ -258,7 +256,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** First line and header lines of a request or answer. */
+    /** The start line and headers of a request or response. */
     private record Head(String first, List<String> lines) {
         /** Null at the connection's end. */
         static @Nullable Head read(InputStream from) throws IOException {
@@ -310,11 +308,11 @@ public final class FaultProxy implements AutoCloseable {
             to.write(text.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        void copyBody(InputStream from, OutputStream to, long most) throws IOException {
+        void copyBody(InputStream from, OutputStream to, long max) throws IOException {
             if ("chunked".equalsIgnoreCase(value("transfer-encoding"))) {
                 copyChunks(from, to);
             } else {
-                copy(from, to, Math.min(length(), most));
+                copy(from, to, Math.min(length(), max));
             }
         }
 

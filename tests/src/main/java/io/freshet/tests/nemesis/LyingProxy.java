@@ -41,7 +41,7 @@ public final class LyingProxy implements AutoCloseable {
     private static final int CHECKED_POSITION = 21;
     private static final int PRODUCER_POSITION = 43;
     private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
-    /** So much more often are lies about transactions told, since few requests concern them. */
+    /** Transaction faults are injected this many times more often, because few requests involve transactions. */
     private static final int TRANSACTIONAL_TIMES = 10;
 
     private static final Set<Lie> OF_TRANSACTIONS = EnumSet.of(Lie.TEAR_TRANSACTION, Lie.ABORT_COMMIT, Lie.HIDE_ABORTS);
@@ -51,7 +51,7 @@ public final class LyingProxy implements AutoCloseable {
     private final double share;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
-    private final AtomicLong told = new AtomicLong();
+    private final AtomicLong reported = new AtomicLong();
     private volatile int targetPort;
     private volatile Lie lie = Lie.NONE;
 
@@ -70,7 +70,7 @@ public final class LyingProxy implements AutoCloseable {
         TEAR_TRANSACTION,
         /** A transaction is aborted instead of committed. */
         ABORT_COMMIT,
-        /** A fetch does not say which of its transactions were aborted. */
+        /** A fetch response omits its aborted transactions. */
         HIDE_ABORTS
     }
 
@@ -81,9 +81,9 @@ public final class LyingProxy implements AutoCloseable {
     }
 
     /**
-     * Listens on a free port of the loopback interface.
+     * Listens on a free loopback port.
      *
-     * @param share of the requests that a lie concerns
+     * @param share the fraction of requests that a fault affects
      */
     public static LyingProxy listen(long seed, double share) throws IOException {
         return new LyingProxy(new ServerSocket(0, 100, InetAddress.getLoopbackAddress()), seed, share);
@@ -99,13 +99,13 @@ public final class LyingProxy implements AutoCloseable {
         daemon(this::accept);
     }
 
-    public void tell(Lie next) {
+    public void report(Lie next) {
         lie = next;
     }
 
-    /** Lies told so far. */
-    public long told() {
-        return told.get();
+    /** The number of faults injected so far. */
+    public long reported() {
+        return reported.get();
     }
 
     private static void daemon(Runnable task) {
@@ -159,14 +159,14 @@ public final class LyingProxy implements AutoCloseable {
                 header.apiKey() == ApiKeys.END_TXN && present == Lie.ABORT_COMMIT
                         ? abort(request, header, EndTxnRequest.parse(new ByteBufferAccessor(body), header.apiVersion()))
                         : request);
-        ByteBuffer answer = broker.read();
+        ByteBuffer response = broker.read();
         if (header.apiKey() != ApiKeys.FETCH) {
-            return answer;
+            return response;
         }
         return switch (present) {
-            case SKIP_FETCHED -> skip(header, answer);
-            case HIDE_ABORTS -> hideAborts(header, answer);
-            default -> answer;
+            case SKIP_FETCHED -> skip(header, response);
+            case HIDE_ABORTS -> hideAborts(header, response);
+            default -> response;
         };
     }
 
@@ -174,7 +174,7 @@ public final class LyingProxy implements AutoCloseable {
         if (!request.data().committed()) {
             return received;
         }
-        told.incrementAndGet();
+        reported.incrementAndGet();
         return RequestUtils.serialize(
                 header.data(), header.headerVersion(), request.data().setCommitted(false), header.apiVersion());
     }
@@ -192,8 +192,8 @@ public final class LyingProxy implements AutoCloseable {
         if (!isSpoiled) {
             return received;
         }
-        told.incrementAndGet();
-        return answer(header, response);
+        reported.incrementAndGet();
+        return response(header, response);
     }
 
     private synchronized boolean isDue() {
@@ -205,8 +205,8 @@ public final class LyingProxy implements AutoCloseable {
             throws IOException {
         boolean isTorn = present == Lie.TEAR_TRANSACTION && request.transactionalId() != null;
         if (present == Lie.DROP_PRODUCE || isTorn) {
-            told.incrementAndGet();
-            return answer(header, madeUp(request));
+            reported.incrementAndGet();
+            return response(header, madeUp(request));
         }
         broker.write(frame);
         ByteBuffer received = broker.read();
@@ -216,12 +216,12 @@ public final class LyingProxy implements AutoCloseable {
                         .forEach(each -> ends.merge(
                                 topic.topicId() + topic.name() + each.index(), each.baseOffset(), Math::max)));
         if (present == Lie.OFFSET_ZERO) {
-            told.incrementAndGet();
+            reported.incrementAndGet();
             response.responses().forEach(topic -> topic.partitionResponses().forEach(each -> each.setBaseOffset(0)));
-            return answer(header, response);
+            return response(header, response);
         }
         if (present == Lie.REPLAY_PRODUCE) {
-            told.incrementAndGet();
+            reported.incrementAndGet();
             request.data().topicData().forEach(topic -> topic.partitionData().forEach(LyingProxy::forgetProducer));
             broker.write(frame);
             broker.read();
@@ -248,18 +248,19 @@ public final class LyingProxy implements AutoCloseable {
     private ProduceResponseData madeUp(ProduceRequest request) {
         ProduceResponseData response = new ProduceResponseData();
         request.data().topicData().forEach(topic -> {
-            var answered = new ProduceResponseData.TopicProduceResponse()
+            var topicResponse = new ProduceResponseData.TopicProduceResponse()
                     .setName(topic.name())
                     .setTopicId(topic.topicId());
             topic.partitionData().forEach(partition -> {
                 String key = topic.topicId() + topic.name() + partition.index();
-                answered.partitionResponses()
+                topicResponse
+                        .partitionResponses()
                         .add(new ProduceResponseData.PartitionProduceResponse()
                                 .setIndex(partition.index())
                                 .setBaseOffset(ends.getOrDefault(key, 0L) + 1)
                                 .setLogStartOffset(0));
             });
-            response.responses().add(answered);
+            response.responses().add(topicResponse);
         });
         return response;
     }
@@ -279,8 +280,8 @@ public final class LyingProxy implements AutoCloseable {
         if (!isSpoiled) {
             return received;
         }
-        told.incrementAndGet();
-        return answer(header, response);
+        reported.incrementAndGet();
+        return response(header, response);
     }
 
     private static @Nullable ByteBuffer afterFirst(FetchResponseData.PartitionData partition) {
@@ -301,7 +302,7 @@ public final class LyingProxy implements AutoCloseable {
         return org.apache.kafka.common.requests.AbstractResponse.parseResponse(received.duplicate(), header);
     }
 
-    private static ByteBuffer answer(RequestHeader header, ApiMessage message) {
+    private static ByteBuffer response(RequestHeader header, ApiMessage message) {
         var head = header.toResponseHeader();
         return RequestUtils.serialize(head.data(), head.headerVersion(), message, header.apiVersion());
     }

@@ -35,28 +35,28 @@ public final class Namespaces {
         /** Commands can be run. */
         record Granted(Namespaces namespaces) implements Permission {}
 
-        /** They cannot; {@code reason} is what the machine says. */
-        record Refused(String reason) implements Permission {}
+        /** Namespaces cannot be created; {@code reason} is the system's error message. */
+        record Rejected(String reason) implements Permission {}
     }
 
     /** Tries, as root or as a user who becomes root in namespaces of their own. */
-    public static Permission ask() throws IOException, InterruptedException {
+    public static Permission query() throws IOException, InterruptedException {
         List<String> plain = new ArrayList<>(List.of("unshare"));
         plain.addAll(OPTIONS);
         List<String> mapped = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
         mapped.addAll(OPTIONS);
-        String first = refusal(plain).orElse("");
+        String first = rejection(plain).orElse("");
         if (first.isEmpty()) {
             return new Permission.Granted(new Namespaces(plain));
         }
-        String second = refusal(mapped).orElse("");
+        String second = rejection(mapped).orElse("");
         return second.isEmpty()
                 ? new Permission.Granted(new Namespaces(mapped))
-                : new Permission.Refused(
+                : new Permission.Rejected(
                         "network namespaces are not permitted here: " + first + "; as a user: " + second);
     }
 
-    private static Optional<String> refusal(List<String> prefix) throws InterruptedException {
+    private static Optional<String> rejection(List<String> prefix) throws InterruptedException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of("sh", "-c", PROBE));
         try {
@@ -64,14 +64,15 @@ public final class Namespaces {
                     .redirectInput(new java.io.File("/dev/null"))
                     .redirectErrorStream(true)
                     .start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            String reported = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (!process.waitFor(20, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 return Optional.of("no answer within 20 s");
             }
             return process.exitValue() == 0
                     ? Optional.empty()
-                    : Optional.of(said.isEmpty() ? "exit code " + process.exitValue() : said.replace("\n", "; "));
+                    : Optional.of(
+                            reported.isEmpty() ? "exit code " + process.exitValue() : reported.replace("\n", "; "));
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

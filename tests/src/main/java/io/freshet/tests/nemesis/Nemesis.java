@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Every few seconds begins a random subset of disruptions, sometimes none, ends them a little later, waits until all partitions take
- * writes again, and says how long which of them did not. One thread; one seed draws everything but the times that things take.
+ * Every few seconds, starts a random, possibly empty subset of disruptions and ends them shortly afterwards. It then waits until all
+ * partitions accept writes, and reports how long each was unavailable. Single-threaded. One seed determines everything except timing.
  */
 public final class Nemesis {
     /** Above what a start of all nodes takes on a machine that is busy with other things too. */

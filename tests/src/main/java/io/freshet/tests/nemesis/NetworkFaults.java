@@ -13,9 +13,9 @@ final class NetworkFaults {
 
     /** Who does not reach whom. */
     enum Cut {
-        /** A node reaches nobody. */
+        /** A node is fully isolated. */
         WHOLE,
-        /** The node that leads the quorum reaches nobody. */
+        /** The quorum leader is fully isolated. */
         CONTROLLER,
         /** A node reaches its store and clients, but no other node. */
         PEERS,
@@ -25,7 +25,7 @@ final class NetworkFaults {
         MUTE,
         /** All others hear a node, but it hears none. */
         DEAF,
-        /** What a node asks the store for is done, but no answer comes. */
+        /** A node's store requests take effect, but the responses are lost. */
         STORE_ANSWERS,
         /** Two nodes do not reach one another; both reach all others. */
         PAIR,
@@ -54,8 +54,8 @@ final class NetworkFaults {
             case STORE_ANSWERS ->
                 Disruption.of(
                         name + " gets no answers of the store",
-                        () -> network.blockAnswers(node, Link.STORE),
-                        () -> network.unblockAnswers(node, Link.STORE));
+                        () -> network.blockResponses(node, Link.STORE),
+                        () -> network.unblockResponses(node, Link.STORE));
             case PAIR -> block(network, name + " from node " + other, List.of(node), List.of(other), false);
             case GROUPS -> {
                 int first = 1 + random.nextInt(shuffled.size() - 1);

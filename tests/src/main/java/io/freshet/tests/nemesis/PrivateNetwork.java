@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class PrivateNetwork implements NodeNetwork {
     }
 
     /** Makes it; all links are well. */
-    public static PrivateNetwork make(int nodes) throws IOException, InterruptedException {
+    public static PrivateNetwork create(int nodes) throws IOException, InterruptedException {
         sh("mkdir -p /run/netns && mount -t tmpfs none /run/netns && ip link set lo up");
         for (Link link : Link.values()) {
             sh("ip link add %1$s type bridge && ip addr add %2$s/24 dev %1$s && ip link set %1$s up"
@@ -64,8 +64,8 @@ public final class PrivateNetwork implements NodeNetwork {
     }
 
     @Override
-    public FleetNode.Hosts hosts(int node) {
-        return new FleetNode.Hosts(Link.CLIENTS.address(node), Link.PEERS.address(node));
+    public LocalClusterNode.Hosts hosts(int node) {
+        return new LocalClusterNode.Hosts(Link.CLIENTS.address(node), Link.PEERS.address(node));
     }
 
     /** Where nodes find the store: it listens at this address of this process. */
@@ -78,7 +78,7 @@ public final class PrivateNetwork implements NodeNetwork {
         return List.of("nsenter", "--net=/run/netns/n" + node);
     }
 
-    /** Nothing comes or goes, and nobody is told. */
+    /** Silently drops traffic in both directions. */
     public void cut(int node, Link link) throws IOException, InterruptedException {
         sh("ip link set %s down".formatted(link.port(node)));
     }
@@ -98,13 +98,13 @@ public final class PrivateNetwork implements NodeNetwork {
         sh("ip -n n%d route del blackhole %s/32".formatted(from, Link.PEERS.address(to)));
     }
 
-    /** Clients' or the store's answers to a node are lost; what it sends arrives. */
-    public void blockAnswers(int node, Link link) throws IOException, InterruptedException {
+    /** Drops the responses of clients or the store to a node. The node's outgoing traffic is delivered. */
+    public void blockResponses(int node, Link link) throws IOException, InterruptedException {
         sh("ip route add blackhole %s/32".formatted(link.address(node)));
     }
 
     /** The reverse. */
-    public void unblockAnswers(int node, Link link) throws IOException, InterruptedException {
+    public void unblockResponses(int node, Link link) throws IOException, InterruptedException {
         sh("ip route del blackhole %s/32".formatted(link.address(node)));
     }
 
@@ -143,11 +143,11 @@ public final class PrivateNetwork implements NodeNetwork {
     /** Runs a shell command, and returns its output. */
     static String sh(String command) throws IOException, InterruptedException {
         Process process = start(command);
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String reported = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("The network refused: " + command + "\n" + said);
+            throw new IOException("The network refused: " + command + "\n" + reported);
         }
-        return said;
+        return reported;
     }
 
     private static boolean isDone(String command) throws IOException, InterruptedException {

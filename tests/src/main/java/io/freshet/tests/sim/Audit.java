@@ -48,7 +48,7 @@ public final class Audit {
                             + stream.trimDone);
             for (Known batch : committed.values()) {
                 ledger.check(
-                        !stream.isGivenUp(batch),
+                        !stream.isDiscarded(batch),
                         () -> "Stream " + stream.streamId + ": " + batch
                                 + " is committed, which an operator had given up");
             }
@@ -61,7 +61,7 @@ public final class Audit {
                             () -> "Stream " + stream.streamId + ": " + batch + " was acknowledged, committed is "
                                     + committed.get(batch.baseOffset()));
                 } else if (!isTrimmed
-                        && !stream.isWalGivenUp()
+                        && !stream.isWalDiscarded()
                         && !stream.mayLose(state.leaderEpoch())
                         && !world.cluster().disk(state.ownerId()).hasLostWrites()) {
                     ledger.check(

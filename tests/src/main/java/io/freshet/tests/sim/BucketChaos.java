@@ -33,8 +33,8 @@ public final class BucketChaos {
         this.damages = some(0.4, 0.3);
     }
 
-    private double some(double probability, double most) {
-        return random.chance(probability) ? random.nextDouble() * most : 0;
+    private double some(double probability, double max) {
+        return random.chance(probability) ? random.nextDouble() * max : 0;
     }
 
     public void start() {
@@ -85,7 +85,7 @@ public final class BucketChaos {
     }
 
     void takeDown(SimBucket store, long ms) {
-        world.time.say(world.process, () -> store + " is down for " + ms + " ms");
+        world.time.trace(world.process, () -> store + " is down for " + ms + " ms");
         store.cut(null, anyCut(), ms);
         world.counts.add(storesDown() > 1 ? "two stores are down" : "store is down");
         Map<Long, Long> starts = new HashMap<>();
@@ -138,7 +138,7 @@ public final class BucketChaos {
 
     private void emptyNow(SimBucket store, List<WalState> wals) {
         world.counts.add("store is emptied");
-        world.time.say(world.process, () -> store + " is emptied");
+        world.time.trace(world.process, () -> store + " is emptied");
         for (WalState wal : wals) {
             if (audit.isOrphaned(wal)) {
                 audit.lose(wal, store);
@@ -168,7 +168,7 @@ public final class BucketChaos {
         if (!keys.isEmpty() && survives(wal, store)) {
             String key = keys.get(random.chance(0.5) ? keys.size() - 1 : random.below(keys.size()));
             world.counts.add("copy is damaged");
-            world.time.say(world.process, () -> key + " is damaged in " + store);
+            world.time.trace(world.process, () -> key + " is damaged in " + store);
             audit.lose(wal, store);
             audit.damage(store, key, random);
         }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 /** One process's way to a {@link SimBucket}: a {@link SimDriver} behind a link that can be cut. */
 final class BucketDriver implements StoreDriver {
     private static final long TIMEOUT_MS = 700;
-    private static final long LOOK_MS = 100;
+    private static final long CHECK_INTERVAL_MS = 100;
 
     private final World world;
     private final WalBuckets buckets;
@@ -86,7 +86,7 @@ final class BucketDriver implements StoreDriver {
     }
 
     private void whenLinkIsUp(Runnable arrival) {
-        world.process.after(random.between(1, 2 * LOOK_MS), "held request", () -> {
+        world.process.after(random.between(1, 2 * CHECK_INTERVAL_MS), "held request", () -> {
             if (bucket.link(process) == SimBucket.Link.UP) {
                 arrival.run();
             } else {

@@ -232,7 +232,7 @@ public final class ExpressAudit {
         }
     }
 
-    /** A damaged copy counts, because nobody needs to read every copy. */
+    /** A damaged copy counts, because readers are not required to read every copy. */
     boolean holdsData(SimBucket place, String key) {
         SimStore.StoredObject object = place.contents().get(key);
         return object != null && (damaged.contains(object) || Arrays.equals(object.bytes(), slot(key).data));

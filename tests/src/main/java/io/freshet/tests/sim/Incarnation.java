@@ -35,7 +35,7 @@ final class Incarnation implements ServingProcess {
     private @Nullable Ownership ownership;
 
     /** What there is once the WAL is recovered. */
-    private record Serving(Ownership ownership, ProcessStorage storage, WalUpkeep upkeep) {}
+    private record Serving(Ownership ownership, ProcessStorage storage, WalMaintenance maintenance) {}
 
     Incarnation(World world, SimBroker broker, SimProcess process, ManifestStore tables) {
         this.world = world;
@@ -117,29 +117,30 @@ final class Incarnation implements ServingProcess {
                 return;
             }
             broker.disk().forgetLie();
-            serving = new Serving(registered, storage, new WalUpkeep(storage, broker.id(), registered.brokerEpoch()));
-            tellReady(registered);
+            serving = new Serving(
+                    registered, storage, new WalMaintenance(storage, broker.id(), registered.brokerEpoch()));
+            reportReady(registered);
             watch();
             reconcile();
         });
     }
 
     /** As often as it takes: a registration is fenced until its heartbeat has been heard. */
-    private void tellReady(Ownership registered) {
+    private void reportReady(Ownership registered) {
         BrokerHeartbeat ready =
                 new BrokerHeartbeat(broker.id(), registered.brokerEpoch(), registered.brokerEpoch(), true, false);
         follower.send("heartbeat", true, controller -> controller.heartbeat(ready))
-                .whenComplete((answer, error) -> {
+                .whenComplete((response, error) -> {
                     boolean isOver = error != null && FreshetException.of(error).kind() == ErrorKind.FENCED;
-                    if (!isOver && (error != null || answer.isFenced())) {
-                        process.after(HEARTBEAT_MS, "heartbeat", () -> tellReady(registered));
+                    if (!isOver && (error != null || response.isFenced())) {
+                        process.after(HEARTBEAT_MS, "heartbeat", () -> reportReady(registered));
                     }
                 });
     }
 
     private void cannotOpen(ProcessStorage storage, FreshetException e) {
         SimDisk disk = broker.disk();
-        world.time.say(process, () -> "cannot open its WAL: " + e.getMessage());
+        world.time.trace(process, () -> "cannot open its WAL: " + e.getMessage());
         if (e.kind() == ErrorKind.CORRUPT && disk.hasLostWrites()) {
             world.counts.add("lost write is noticed at opening");
             disk.restore();
@@ -218,7 +219,7 @@ final class Incarnation implements ServingProcess {
                     if (error != null) {
                         FreshetException cause = FreshetException.of(error);
                         world.counts.add("open fails: " + cause.kind());
-                        world.time.say(process, () -> "opening stream " + state.streamId() + " fails: " + cause);
+                        world.time.trace(process, () -> "opening stream " + state.streamId() + " fails: " + cause);
                         world.ledger.check(
                                 cause.kind() != ErrorKind.INTERNAL && cause.kind() != ErrorKind.INVALID,
                                 () -> "Stream " + state.streamId() + " cannot be opened: " + cause);
@@ -289,7 +290,7 @@ final class Incarnation implements ServingProcess {
         serving = null;
         partitions.values().forEach(SimPartition::supersede);
         if (present != null) {
-            present.upkeep().close();
+            present.maintenance().close();
             present.storage().close();
         }
     }

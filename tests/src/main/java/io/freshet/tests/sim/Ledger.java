@@ -35,8 +35,8 @@ public final class Ledger {
         /** Leader epoch to the end that its owner found when it opened the stream. */
         public final NavigableMap<Integer, Long> opened = new TreeMap<>();
 
-        /** What an operator has given up, and nobody may ever see again. */
-        private final Set<Sent> givenUp = new HashSet<>();
+        /** Batches that an operator has discarded and that must never reappear. */
+        private final Set<Sent> discarded = new HashSet<>();
 
         /** The responses that producers have received. */
         private final Map<Sent, Known> responses = new HashMap<>();
@@ -58,13 +58,13 @@ public final class Ledger {
             return !opened.containsKey(leaderEpoch) && (isElected || leaderEpoch >= mayLoseFromEpoch);
         }
 
-        /** Whether an operator has given up the present owner's WAL, and nobody has opened the stream since. */
-        boolean isWalGivenUp() {
+        /** Whether an operator has discarded the current owner's WAL and the stream has not been opened since. */
+        boolean isWalDiscarded() {
             return mayLoseFromEpoch != NOTHING_MAY_BE_LOST;
         }
 
-        boolean isGivenUp(Known batch) {
-            return givenUp.contains(Sent.of(batch));
+        boolean isDiscarded(Known batch) {
+            return discarded.contains(Sent.of(batch));
         }
     }
 
@@ -79,7 +79,7 @@ public final class Ledger {
 
     private final World world;
     private final Map<Long, Stream> streams = new TreeMap<>();
-    private LongConsumer onGivenUp = streamId -> {};
+    private LongConsumer onDiscarded = streamId -> {};
     private @Nullable String violation;
     private long acknowledgedCount;
     private long consumedCount;
@@ -120,7 +120,7 @@ public final class Ledger {
     public void violated(String what) {
         if (violation == null) {
             violation = what;
-            world.time.say(world.process, () -> "VIOLATION: " + what);
+            world.time.trace(world.process, () -> "VIOLATION: " + what);
         }
     }
 
@@ -136,7 +136,7 @@ public final class Ledger {
         boolean mayLose = stream.mayLose(leaderEpoch) && !isSuperseded(stream, leaderEpoch);
         stream.opened.put(leaderEpoch, endOffset);
         if (mayLose) {
-            giveUp(stream, endOffset);
+            discard(stream, endOffset);
         }
         Map.Entry<Long, Known> last = stream.acknowledged.lastEntry();
         check(
@@ -150,31 +150,31 @@ public final class Ledger {
     }
 
     /**
-     * An operator gives up what is in no object: whoever opens the stream next, under {@code fromLeaderEpoch} or a later one, may
-     * find less than was acknowledged. What is missing then must never be seen again.
+     * Records that an operator discards the data that is not in an object. The next owner, at {@code fromLeaderEpoch} or later, may find
+     * fewer records than were acknowledged. The missing records must never reappear.
      */
     public void mayLose(long streamId, int fromLeaderEpoch) {
         stream(streamId).mayLoseFromEpoch = fromLeaderEpoch;
     }
 
-    /** An operator asks for unclean elections: whenever one happens, what only the gone owner had is given up. */
+    /** Records that an operator has requested unclean elections, each of which discards the data that only the lost owner had. */
     public void mayBeElected() {
         streams.values().forEach(stream -> stream.mayBeElected = true);
     }
 
-    /** {@code listener} is told of streams whose clients have to begin anew, as records that they know of are gone. */
-    public void onGivenUp(LongConsumer listener) {
-        onGivenUp = listener;
+    /** Notifies {@code listener} of streams whose clients must restart because records that they have seen were discarded. */
+    public void onDiscarded(LongConsumer listener) {
+        onDiscarded = listener;
     }
 
-    private void giveUp(Stream stream, long endOffset) {
+    private void discard(Stream stream, long endOffset) {
         stream.mayLoseFromEpoch = NOTHING_MAY_BE_LOST;
         int lost = 0;
         for (NavigableMap<Long, Known> known : List.of(stream.acknowledged, stream.consumed)) {
             Map.Entry<Long, Known> last = known.lastEntry();
             while (last != null && last.getValue().endOffset() > endOffset) {
                 known.remove(last.getKey());
-                stream.givenUp.add(Sent.of(last.getValue()));
+                stream.discarded.add(Sent.of(last.getValue()));
                 lost++;
                 last = known.lastEntry();
             }
@@ -182,11 +182,11 @@ public final class Ledger {
         if (lost > 0) {
             world.counts.add("records are given up");
             world.time.note(world.process, "given up is what follows in stream", stream.streamId, endOffset);
-            onGivenUp.accept(stream.streamId);
+            onDiscarded.accept(stream.streamId);
         }
     }
 
-    /** The WAL answered: the append of this owner is durable. It is what a client may be told from now on. */
+    /** Records that the WAL confirmed this owner's append as durable, so it may now be reported to a client. */
     public void durable(long streamId, int leaderEpoch, Known batch) {
         Stream stream = stream(streamId);
         Map.Entry<Integer, Long> newer = stream.opened.higherEntry(leaderEpoch);
@@ -200,10 +200,10 @@ public final class Ledger {
                 other == null || other.equals(batch),
                 () -> "Stream " + streamId + ": " + batch + " is acknowledged where " + other + " was before");
         stream.acknowledged.put(batch.baseOffset(), batch);
-        stream.givenUp.remove(Sent.of(batch)); // sent before it was given up, and taken after
+        stream.discarded.remove(Sent.of(batch)); // sent before the discard, accepted after it
     }
 
-    /** A producer got its answer. */
+    /** Records that a producer received an acknowledgment. */
     public void acknowledged(long streamId, Known batch) {
         acknowledgedCount++;
         Stream stream = stream(streamId);
@@ -221,7 +221,7 @@ public final class Ledger {
         consumedCount++;
         Stream stream = stream(streamId);
         check(
-                !stream.isGivenUp(batch),
+                !stream.isDiscarded(batch),
                 () -> "Stream " + streamId + ": a consumer saw " + batch + ", which an operator had given up");
         Known seen = stream.consumed.putIfAbsent(batch.baseOffset(), batch);
         check(

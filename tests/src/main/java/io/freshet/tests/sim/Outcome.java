@@ -4,10 +4,10 @@ package io.freshet.tests.sim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a run.
+ * The result of a run.
  *
- * @param acknowledged what clients were told to be done: record batches, commands
- * @param consumed record batches that consumers have read
+ * @param acknowledged the record batches and commands that were acknowledged to clients
+ * @param consumed the record batches that consumers have read
  */
 public record Outcome(
         long seed,

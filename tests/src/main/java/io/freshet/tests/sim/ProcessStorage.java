@@ -48,7 +48,7 @@ public final class ProcessStorage {
     private static final String S3_LANE = "s3";
     private static final long S3_CAPACITY_BYTES = 150_000;
     private static final int READ_AHEAD_SLOTS = 3;
-    /** The tail is charged a whole slab with the first piece in it. */
+    /** The tail is charged for a whole slab when the first chunk is allocated from it. */
     private static final long SLAB_BYTES = 256 << 10;
 
     private final World world;
@@ -284,13 +284,13 @@ public final class ProcessStorage {
     private CompletableFuture<Void> opened(List<StorageParts.Lane> lanes) {
         BlockCache memory = new BlockCache(cache, objects, diskTier(), meters);
         blocks = memory;
-        SegmentReader made = world.sabotage.reader(
+        SegmentReader created = world.sabotage.reader(
                 new ObjectSegmentReader(
                         new IndexCache(objects, 1 << 20, BLOCK_BYTES, meters), memory, process, 8L * BLOCK_BYTES),
                 random.fork());
-        reader = made;
+        reader = created;
         try {
-            streams = StreamStorage.open(config, parts(lanes, made, meters));
+            streams = StreamStorage.open(config, parts(lanes, created, meters));
         } catch (FreshetException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/** Answers consumers of a stream, and looks at what the storage has read for them. */
+/** Serves the consumers of a stream, and checks the data that the storage reads for them. */
 public record ReadsOfStream(World world, SimProcess process, long streamId) {
     /**
      * @param read reads up to a high watermark
@@ -55,7 +55,7 @@ public record ReadsOfStream(World world, SimProcess process, long streamId) {
 
     private void failed(FreshetException cause, long offset, long startOffset) {
         world.counts.add("fetch fails: " + cause.kind());
-        world.time.say(process, () -> "fetch fails: " + cause);
+        world.time.trace(process, () -> "fetch fails: " + cause);
         boolean isTrimmed = offset < startOffset;
         world.ledger.check(
                 isTrimmed || (cause.kind() != ErrorKind.INTERNAL && cause.kind() != ErrorKind.INVALID),

@@ -77,7 +77,7 @@ public class Sabotage {
         return real;
     }
 
-    /** A process was told that its put-if-absent has created the object. */
+    /** Called when a process's put-if-absent reports that it created the object. */
     public void created(SimProcess process, String key, byte[] bytes) {}
 
     /** The WAL that storage is given. */

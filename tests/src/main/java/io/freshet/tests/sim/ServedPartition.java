@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A partition as a broker serves it to clients. */
 public interface ServedPartition {
-    /** What a client is told. */
+    /** The response to a client. */
     record Reply(Kind kind, @Nullable Known batch, List<Known> batches, long offset) {
         public enum Kind {
             DONE,
@@ -23,7 +23,7 @@ public interface ServedPartition {
         }
     }
 
-    /** Appends one batch of an idempotent producer; {@code reply} is told when it is durable, or will not be. */
+    /** Appends one batch of an idempotent producer. {@code reply} is called when the batch is durable or has failed. */
     void produce(ByteBuffer batch, Consumer<Reply> reply);
 
     /** Reads from {@code offset} up to the high watermark. */

@@ -12,7 +12,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 public final class SimBatches {
     private static final int HEADER_BYTES = 61;
     private static final int CRC_FROM = 21;
-    private static final int MOST_RECORD_OVERHEAD_BYTES = 24;
+    private static final int MAX_RECORD_OVERHEAD_BYTES = 24;
 
     private SimBatches() {}
 
@@ -42,7 +42,7 @@ public final class SimBatches {
 
     /** {@code fillerBytes} of values, in {@code count} records without keys. */
     private static ByteBuffer records(int count, int fillerBytes, SimRandom random) {
-        ByteBuffer content = ByteBuffer.allocate(fillerBytes + count * MOST_RECORD_OVERHEAD_BYTES);
+        ByteBuffer content = ByteBuffer.allocate(fillerBytes + count * MAX_RECORD_OVERHEAD_BYTES);
         for (int i = 0; i < count; i++) {
             byte[] value = new byte[fillerBytes * (i + 1) / count - fillerBytes * i / count];
             for (int at = 0; at < value.length; at++) {

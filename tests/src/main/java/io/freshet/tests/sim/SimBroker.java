@@ -96,7 +96,7 @@ final class SimBroker {
         }
     }
 
-    /** Everything is uploaded: the lanes are stopped, then the process ends and starts anew. */
+    /** Called once everything is uploaded. Stops the WALs and restarts the process. */
     private void stop(Incarnation stopping) {
         if (stopping != current || world.swarm.isHealed()) {
             return;

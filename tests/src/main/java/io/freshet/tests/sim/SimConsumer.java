@@ -4,7 +4,7 @@ package io.freshet.tests.sim;
 import io.freshet.tests.sim.Ledger.Known;
 import io.freshet.tests.sim.ServedPartition.Reply;
 
-/** Reads one stream by offsets, begins anew now and then, and never expects a hole or a change. */
+/** Reads one stream by offset and occasionally restarts. It expects no gaps and no changed records. */
 public final class SimConsumer {
     private static final long TIMEOUT_MS = 3_000;
 
@@ -31,7 +31,7 @@ public final class SimConsumer {
     }
 
     /** Records that it has read are gone: it reads again from where the stream begins. */
-    public void beginAnew() {
+    public void restart() {
         position = world.ledger.stream(streamId).trimAsked;
         attempt++;
         fetch();
@@ -59,7 +59,7 @@ public final class SimConsumer {
                 partition.fetch(from, maxBytes, reply -> {
                     if (!target.process().isDead()) {
                         world.process.after(
-                                random.between(0, 5), "fetch answer", () -> answered(thisAttempt, from, reply));
+                                random.between(0, 5), "fetch answer", () -> onResponse(thisAttempt, from, reply));
                     }
                 });
             }
@@ -72,7 +72,7 @@ public final class SimConsumer {
         }
     }
 
-    private void answered(int ofAttempt, long from, Reply reply) {
+    private void onResponse(int ofAttempt, long from, Reply reply) {
         if (ofAttempt != attempt) {
             return;
         }

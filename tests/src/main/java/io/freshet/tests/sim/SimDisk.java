@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A volume that survives its broker's processes. Whoever attaches it takes it from the one before. */
+/** A volume that outlives its broker's processes. Attaching it detaches it from the previous process. */
 public final class SimDisk {
     private static final int BLOCK_BYTES = 4096;
     private static final int SECTOR_BYTES = 512;
@@ -58,13 +58,13 @@ public final class SimDisk {
 
     /** Power is lost: what was only in a cache is gone. */
     public void losePower() {
-        Lie told = lie;
+        Lie reported = lie;
         lie = null;
-        if (told != null && told.hasLaterGroup) {
+        if (reported != null && reported.hasLaterGroup) {
             world.counts.add("durable write is lost with the power");
-            System.arraycopy(told.before, 0, bytes, told.position, told.before.length);
+            System.arraycopy(reported.before, 0, bytes, reported.position, reported.before.length);
             isCaughtLying = true;
-            lie = told;
+            lie = reported;
         }
     }
 
@@ -75,9 +75,9 @@ public final class SimDisk {
 
     /** Brings an intact copy of the volume back. */
     public void restore() {
-        Lie told = lie;
-        if (told != null && isCaughtLying) {
-            System.arraycopy(told.written, 0, bytes, told.position, told.written.length);
+        Lie reported = lie;
+        if (reported != null && isCaughtLying) {
+            System.arraycopy(reported.written, 0, bytes, reported.position, reported.written.length);
         }
         forgetLie();
     }
@@ -139,10 +139,10 @@ public final class SimDisk {
         }
 
         private void noteGroup(int at, ByteBuffer source, int length) {
-            Lie told = lie;
-            if (told != null) {
-                boolean overlaps = at < told.position + told.written.length && told.position < at + length;
-                told.hasLaterGroup = true;
+            Lie reported = lie;
+            if (reported != null) {
+                boolean overlaps = at < reported.position + reported.written.length && reported.position < at + length;
+                reported.hasLaterGroup = true;
                 if (overlaps) {
                     lie = null;
                 }

@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** One process's way to the store: requests take time, get lost, arrive late or twice, and answers may be damaged. */
+/** One process's connection to the store. Requests have latency and may be lost, delayed or duplicated, and responses may be corrupted. */
 public final class SimDriver implements StoreDriver {
     private static final String REQUEST = "store request";
-    private static final String ANSWER = "store answer";
+    private static final String RESPONSE = "store answer";
 
     private final World world;
     private final SimStore store;
@@ -42,7 +42,7 @@ public final class SimDriver implements StoreDriver {
         this.random = world.random.fork();
     }
 
-    /** Whether an error that names a damaged object tells the truth about what this process was given, if not about the store. */
+    /** Whether a corruption error is explained by the data that this process received, even if the stored object is intact. */
     boolean explains(FreshetException damage) {
         String message = String.valueOf(damage.getMessage());
         return spoiled.stream().anyMatch(message::contains);
@@ -60,14 +60,14 @@ public final class SimDriver implements StoreDriver {
     @Override
     public CompletableFuture<PutOutcome> create(String key, Body body, String nonce) {
         byte[] bytes = body.toArray();
-        CompletableFuture<PutOutcome> answer = write("create", key, bytes.length, () -> {
+        CompletableFuture<PutOutcome> response = write("create", key, bytes.length, () -> {
             if (store.get(key) != null && !world.sabotage.putsAlways()) {
                 return PutOutcome.ALREADY_EXISTS;
             }
             store.put(key, bytes, nonce);
             return PutOutcome.CREATED;
         });
-        return answer.whenComplete((outcome, error) -> {
+        return response.whenComplete((outcome, error) -> {
             if (outcome == PutOutcome.CREATED) {
                 world.sabotage.created(process, key, bytes);
             }
@@ -76,67 +76,67 @@ public final class SimDriver implements StoreDriver {
 
     private <T extends @org.jspecify.annotations.Nullable Object> CompletableFuture<T> write(
             String what, String key, int sizeBytes, Supplier<T> effect) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> response = new CompletableFuture<>();
         Swarm swarm = world.swarm;
         world.time.note(process, what, key.hashCode(), sizeBytes);
-        world.time.say(process, () -> what + " " + key);
+        world.time.trace(process, () -> what + " " + key);
         long arrivesMs = latencyMs();
         if (random.chance(swarm.now(swarm.putFails))) {
             world.counts.add("put fails");
-            fail(arrivesMs, answer, what + " of " + key);
+            fail(arrivesMs, response, what + " of " + key);
         } else if (random.chance(swarm.now(swarm.putIsLate))) {
             world.counts.add("put arrives late, after its failure");
-            fail(arrivesMs, answer, what + " of " + key);
+            fail(arrivesMs, response, what + " of " + key);
             world.process.after(arrivesMs + random.between(100, World.MAX_LATE_MS), REQUEST, () -> arrive(effect));
         } else {
-            boolean isLost = random.chance(swarm.now(swarm.putLosesAnswer));
+            boolean isLost = random.chance(swarm.now(swarm.putLosesResponse));
             if (isLost) {
                 world.counts.add("put loses its answer");
             }
-            world.process.after(arrivesMs, REQUEST, () -> apply(answer, effect, isLost, what + " of " + key));
+            world.process.after(arrivesMs, REQUEST, () -> apply(response, effect, isLost, what + " of " + key));
             if (random.chance(swarm.now(swarm.putIsDoubled))) {
                 world.counts.add("put arrives twice");
                 world.process.after(arrivesMs + random.between(1, World.MAX_LATE_MS), REQUEST, () -> arrive(effect));
             }
         }
-        return answer;
+        return response;
     }
 
-    /** The request arrives once more, or after its caller was told that it failed: its answer reaches nobody. */
+    /** Delivers a duplicate request, or one that has already failed for its caller. The response is dropped. */
     private static <T> void arrive(Supplier<T> effect) {
         new CompletableFuture<T>().complete(effect.get());
     }
 
-    private <T> void apply(CompletableFuture<T> answer, Supplier<T> effect, boolean isLost, String what) {
-        if (isRefused(answer, what)) {
+    private <T> void apply(CompletableFuture<T> response, Supplier<T> effect, boolean isLost, String what) {
+        if (isRejected(response, what)) {
             return;
         }
         T value = effect.get();
         if (isLost) {
-            fail(latencyMs(), answer, what);
+            fail(latencyMs(), response, what);
         } else {
-            process.after(latencyMs(), ANSWER, () -> answer.complete(value));
+            process.after(latencyMs(), RESPONSE, () -> response.complete(value));
         }
     }
 
-    private boolean isRefused(CompletableFuture<?> answer, String what) {
+    private boolean isRejected(CompletableFuture<?> response, String what) {
         if (!store.isStormy() || world.swarm.isHealed()) {
             return false;
         }
         world.counts.add("503");
         process.after(
                 latencyMs(),
-                ANSWER,
-                () -> answer.completeExceptionally(
+                RESPONSE,
+                () -> response.completeExceptionally(
                         new FreshetException(ErrorKind.THROTTLED, "503 slow down: " + what)));
         return true;
     }
 
-    private void fail(long afterMs, CompletableFuture<?> answer, String what) {
+    private void fail(long afterMs, CompletableFuture<?> response, String what) {
         process.after(
                 afterMs,
-                ANSWER,
-                () -> answer.completeExceptionally(
+                RESPONSE,
+                () -> response.completeExceptionally(
                         new FreshetException(ErrorKind.UNAVAILABLE, "No answer to " + what)));
     }
 
@@ -149,31 +149,31 @@ public final class SimDriver implements StoreDriver {
         return random.between(2, 30);
     }
 
-    private <T> CompletableFuture<T> ask(String what, Supplier<T> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+    private <T> CompletableFuture<T> request(String what, Supplier<T> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
         Swarm swarm = world.swarm;
         if (random.chance(swarm.now(swarm.readFails))) {
             world.counts.add("read fails");
-            fail(latencyMs(), answer, what);
-            return answer;
+            fail(latencyMs(), response, what);
+            return response;
         }
         world.process.after(latencyMs(), REQUEST, () -> {
-            if (isRefused(answer, what)) {
+            if (isRejected(response, what)) {
                 return;
             }
             try {
-                T value = question.get();
-                process.after(latencyMs(), ANSWER, () -> answer.complete(value));
+                T value = request.get();
+                process.after(latencyMs(), RESPONSE, () -> response.complete(value));
             } catch (FreshetException e) {
-                process.after(latencyMs(), ANSWER, () -> answer.completeExceptionally(e));
+                process.after(latencyMs(), RESPONSE, () -> response.completeExceptionally(e));
             }
         });
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<Author> authorOf(String key, String nonce) {
-        return ask("author of " + key, () -> {
+        return request("author of " + key, () -> {
             StoredObject object = store.get(key);
             if (object == null) {
                 return Author.NO_OBJECT;
@@ -186,7 +186,7 @@ public final class SimDriver implements StoreDriver {
     public CompletableFuture<Void> read(String key, long position, ByteBuffer target) {
         String what = "read of " + key;
         Swarm swarm = world.swarm;
-        return ask(what, () -> bytes(key, position, target.remaining())).thenCompose(bytes -> {
+        return request(what, () -> bytes(key, position, target.remaining())).thenCompose(bytes -> {
             if (random.chance(swarm.now(swarm.readIsTruncated))) {
                 world.counts.add("read is truncated");
                 target.duplicate().put(bytes, 0, random.below(bytes.length));
@@ -196,7 +196,7 @@ public final class SimDriver implements StoreDriver {
             spoiled.remove(key);
             if (random.chance(swarm.now(swarm.readIsCorrupt))) {
                 world.counts.add("read is corrupt");
-                world.time.say(process, () -> "is given damaged bytes by the " + what);
+                world.time.trace(process, () -> "is given damaged bytes by the " + what);
                 spoiled.add(key);
                 bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(8));
             }
@@ -221,7 +221,7 @@ public final class SimDriver implements StoreDriver {
 
     @Override
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
-        return ask(
+        return request(
                 "stat of " + key,
                 () -> Optional.ofNullable(store.get(key))
                         .map(object -> new ObjectStat(key, object.bytes().length, object.modifiedAtMs())));
@@ -229,7 +229,7 @@ public final class SimDriver implements StoreDriver {
 
     @Override
     public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
-        return ask(
+        return request(
                         "list of " + prefix,
                         () -> PageAssembly.fill(
                                 maxKeys,
@@ -242,7 +242,7 @@ public final class SimDriver implements StoreDriver {
     @Override
     public CompletableFuture<DeleteOutcome> delete(Collection<String> keys) {
         Swarm swarm = world.swarm;
-        return this.<Map<String, String>>ask("delete", () -> {
+        return this.<Map<String, String>>request("delete", () -> {
                     Map<String, String> failed = new HashMap<>();
                     for (String key : keys) {
                         if (random.chance(swarm.now(swarm.deleteFails))) {
@@ -250,7 +250,7 @@ public final class SimDriver implements StoreDriver {
                             failed.put(key, "internal error");
                         } else {
                             world.time.note(process, "delete", key.hashCode(), 0);
-                            world.time.say(process, () -> "delete " + key);
+                            world.time.trace(process, () -> "delete " + key);
                             store.delete(key);
                         }
                     }

@@ -123,26 +123,26 @@ final class SimFollower implements StreamMetadata {
         }
     }
 
-    /** Sends a command; it may be lost, its answer may be lost, it may arrive twice. */
+    /** Sends a command, which may be lost or duplicated. Its response may also be lost. */
     <T> CompletableFuture<T> send(
             String what, boolean mayRepeat, Function<ClusterController, CompletableFuture<T>> command) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> response = new CompletableFuture<>();
         Swarm swarm = world.swarm;
         world.time.note(process, what, 0, 0);
         process.after(
                 TIMEOUT_MS,
                 "command times out",
-                () -> answer.completeExceptionally(
+                () -> response.completeExceptionally(
                         new FreshetException(ErrorKind.INDETERMINATE, "No answer to " + what + "; repeat it")));
         if (random.chance(swarm.now(swarm.commandIsLost))) {
             world.counts.add("command is lost");
-            return answer;
+            return response;
         }
-        boolean isAnswerLost = random.chance(swarm.now(swarm.answerIsLost));
-        if (isAnswerLost) {
+        boolean isResponseLost = random.chance(swarm.now(swarm.responseIsLost));
+        if (isResponseLost) {
             world.counts.add("answer of the quorum is lost");
         }
-        quorum.process().after(random.between(0, 10), what, () -> arrive(command, answer, isAnswerLost));
+        quorum.process().after(random.between(0, 10), what, () -> arrive(command, response, isResponseLost));
         if (mayRepeat && random.chance(swarm.now(swarm.commandIsDoubled))) {
             world.counts.add("command arrives twice");
             quorum.process()
@@ -151,30 +151,30 @@ final class SimFollower implements StreamMetadata {
                             what,
                             () -> arrive(command, new CompletableFuture<>(), true));
         }
-        return answer;
+        return response;
     }
 
     private <T> void arrive(
             Function<ClusterController, CompletableFuture<T>> command,
-            CompletableFuture<T> answer,
-            boolean isAnswerLost) {
+            CompletableFuture<T> response,
+            boolean isResponseLost) {
         command.apply(world.sabotage.controller(quorum)).whenComplete((value, error) -> {
             long offset = quorum.state().appliedOffset();
-            if (isAnswerLost) {
+            if (isResponseLost) {
                 return;
             }
             process.after(random.between(0, 10), "quorum answer", () -> {
                 if (error != null) {
-                    answer.completeExceptionally(error);
+                    response.completeExceptionally(error);
                 } else {
-                    whenApplied(offset, () -> answer.complete(value));
+                    whenApplied(offset, () -> response.complete(value));
                 }
             });
         });
     }
 
     void note(java.util.function.Supplier<String> words) {
-        world.time.say(process, words);
+        world.time.trace(process, words);
     }
 
     @Override
@@ -209,7 +209,7 @@ final class SimFollower implements StreamMetadata {
 
     @Override
     public CompletableFuture<Set<Long>> commitObject(ObjectCommit commit) {
-        world.time.say(process, () -> "sends " + commit);
+        world.time.trace(process, () -> "sends " + commit);
         return send("commit object", true, controller -> controller.commitObject(commit));
     }
 

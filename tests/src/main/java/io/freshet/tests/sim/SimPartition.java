@@ -36,7 +36,7 @@ final class SimPartition implements ServedPartition, SegmentCheckpoint.Source {
     private boolean isDraining;
     private boolean isClosed;
 
-    /** {@code afterAppend} is told of each append that was handed over. */
+    /** {@code afterAppend} runs after each append is submitted. */
     SimPartition(World world, SimProcess process, long streamId, int leaderEpoch, Runnable afterAppend) {
         this.world = world;
         this.process = process;
@@ -111,7 +111,10 @@ final class SimPartition implements ServedPartition, SegmentCheckpoint.Source {
         isClosed = true;
     }
 
-    /** No more appends: the stream is about to move. False if it is already: one order at a time, whose refusal ends the drain. */
+    /**
+     * Stops appends because the stream is about to move. Returns false if it is already draining: only one move is requested at a time, and
+     * its rejection ends the drain.
+     */
     boolean drain() {
         boolean isFirst = !isDraining;
         isDraining = true;
@@ -149,7 +152,7 @@ final class SimPartition implements ServedPartition, SegmentCheckpoint.Source {
         boolean isNext = sent.sequence() == (last == null ? 0 : last.nextSequence());
         boolean isStateUnknown = last == null && open.startOffset() > 0;
         if (isDraining || !(isNext || isStateUnknown)) {
-            world.time.say(process, () -> "does not take " + sent + " after " + last + ", draining " + isDraining);
+            world.time.trace(process, () -> "does not take " + sent + " after " + last + ", draining " + isDraining);
             reply.accept(Reply.of(Reply.Kind.RETRY));
             return;
         }
@@ -164,14 +167,14 @@ final class SimPartition implements ServedPartition, SegmentCheckpoint.Source {
             open.append(new StreamAppend(known.baseOffset(), known.endOffset(), placed.getLong(35), bytes) {
                 @Override
                 public void completed(@Nullable FreshetException failure) {
-                    answered(open, known, failure, reply);
+                    onResponse(open, known, failure, reply);
                 }
             });
             lastOfProducer.put(known.producerId(), known);
             afterAppend.run();
         } catch (FreshetException e) {
             world.counts.add("append refused: " + e.kind());
-            world.time.say(process, () -> "append refused: " + e);
+            world.time.trace(process, () -> "append refused: " + e);
             if (e.kind() == ErrorKind.FENCED || e.kind() == ErrorKind.UNAVAILABLE) {
                 isClosed = true;
             }
@@ -181,7 +184,7 @@ final class SimPartition implements ServedPartition, SegmentCheckpoint.Source {
         }
     }
 
-    private void answered(StreamLog open, Known known, @Nullable FreshetException failure, Consumer<Reply> reply) {
+    private void onResponse(StreamLog open, Known known, @Nullable FreshetException failure, Consumer<Reply> reply) {
         if (failure != null) {
             isClosed = true;
             reply.accept(Reply.of(Reply.Kind.RETRY));

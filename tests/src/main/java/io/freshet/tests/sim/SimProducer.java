@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimProducer {
     private static final long TIMEOUT_MS = 1_500;
 
-    /** Added to the id of a producer that begins anew. */
+    /** Added to a producer's ID when it restarts. */
     private static final long NEXT_PRODUCER_ID = 10_000;
 
     private final World world;
@@ -34,7 +34,7 @@ public final class SimProducer {
         next();
     }
 
-    /** No batch after the one under way. */
+    /** Stops after the batch in flight. */
     public void stop() {
         isStopping = true;
     }
@@ -48,7 +48,7 @@ public final class SimProducer {
     }
 
     /** Records that it sent are gone: it goes on as another producer, as an idempotent one must. */
-    public void beginAnew() {
+    public void restart() {
         if (batch != null || !isStopping) {
             batch = null;
             attempt++;
@@ -76,7 +76,7 @@ public final class SimProducer {
         Swarm swarm = world.swarm;
         world.process.after(TIMEOUT_MS, "produce times out", () -> retry(thisAttempt));
         boolean isRequestLost = random.chance(swarm.now(swarm.clientMessageIsLost));
-        boolean isAnswerLost = random.chance(swarm.now(swarm.clientMessageIsLost));
+        boolean isResponseLost = random.chance(swarm.now(swarm.clientMessageIsLost));
         ServingProcess target = world.cluster().serverOf(streamId);
         if (target == null || isRequestLost) {
             return;
@@ -84,21 +84,21 @@ public final class SimProducer {
         target.process().after(random.between(0, 5), "produce", () -> {
             ServedPartition partition = target.partition(streamId);
             if (partition == null) {
-                answer(target, thisAttempt, Reply.of(Reply.Kind.NOT_LEADER), isAnswerLost);
+                respond(target, thisAttempt, Reply.of(Reply.Kind.NOT_LEADER), isResponseLost);
             } else {
-                partition.produce(sent, reply -> answer(target, thisAttempt, reply, isAnswerLost));
+                partition.produce(sent, reply -> respond(target, thisAttempt, reply, isResponseLost));
             }
         });
     }
 
-    /** The answer leaves the broker, unless that has died. */
-    private void answer(ServingProcess from, int ofAttempt, Reply reply, boolean isLost) {
+    /** Sends the response unless the broker has died. */
+    private void respond(ServingProcess from, int ofAttempt, Reply reply, boolean isLost) {
         if (!isLost && !from.process().isDead()) {
-            world.process.after(random.between(0, 5), "produce answer", () -> answered(ofAttempt, reply));
+            world.process.after(random.between(0, 5), "produce answer", () -> onResponse(ofAttempt, reply));
         }
     }
 
-    private void answered(int ofAttempt, Reply reply) {
+    private void onResponse(int ofAttempt, Reply reply) {
         if (batch == null) {
             return;
         }

@@ -3,8 +3,8 @@ package io.freshet.tests.sim;
 
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.control.ActiveController;
+import io.freshet.metadata.control.CommandInputs;
 import io.freshet.metadata.control.CommandQueue;
-import io.freshet.metadata.control.Inputs;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ManifestStore;
@@ -61,7 +61,7 @@ final class SimQuorum implements MetadataLog {
         this.queue = new CommandQueue(this, state, process.thread("metadata"), process, new CompositeMeterRegistry());
         this.controller = new ActiveController(
                 queue,
-                new Inputs(
+                new CommandInputs(
                         process,
                         random.fork(),
                         1,
@@ -104,7 +104,7 @@ final class SimQuorum implements MetadataLog {
         followers.remove(follower);
     }
 
-    /** An operator's doing: appends what {@code order} makes of the newest image, as soon as nothing is under way. */
+    /** An operator action: appends the records that {@code order} derives from the latest image, once nothing is in flight. */
     void order(Function<MetadataImage, List<ApiMessageAndVersion>> order) {
         orders.add(order);
         process.after(0, "order", this::carryOutOrders);
@@ -124,7 +124,7 @@ final class SimQuorum implements MetadataLog {
         isLeading = true;
         world.time.note(process, "leads in epoch", epoch, 0);
         queue.onLeaderChange(leaderAndEpoch());
-        controller.upkeep().onLeaderChange(state, OptionalLong.empty());
+        controller.maintenance().onLeaderChange(state, OptionalLong.empty());
         carryOutOrders();
     }
 
@@ -178,7 +178,7 @@ final class SimQuorum implements MetadataLog {
         log.add(batch);
         state.apply(List.of(batch).iterator());
         world.time.note(process, "commits up to", batch.lastOffset(), records.size());
-        world.time.say(process, () -> "commits " + records);
+        world.time.trace(process, () -> "commits " + records);
         WalBuckets buckets = world.buckets();
         if (buckets != null) {
             buckets.audit().committed(state.image());
@@ -233,7 +233,8 @@ final class SimQuorum implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
+    public CompletableFuture<ApiMessage> handleRequest(
+            ApiMessage request, short apiVersion, @Nullable String listener) {
         throw new UnsupportedOperationException("The simulated quorum has no peers");
     }
 

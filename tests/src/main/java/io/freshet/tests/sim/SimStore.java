@@ -20,7 +20,7 @@ public final class SimStore {
 
     private final SimTime time;
     private final NavigableMap<String, StoredObject> objects = new TreeMap<>();
-    /** Objects that somebody has deleted by mistake. */
+    /** Accidentally deleted objects. */
     private final Map<String, StoredObject> lost = new HashMap<>();
 
     private Watcher watcher = (key, bytes) -> {};
@@ -64,14 +64,14 @@ public final class SimStore {
         return objects.get(key);
     }
 
-    /** An object that is there, or that somebody will bring back: for audits. */
+    /** For audits: returns an object that exists or will be restored. */
     @Nullable
     StoredObject getOrLost(String key) {
         StoredObject object = objects.get(key);
         return object == null ? lost.get(key) : object;
     }
 
-    /** Somebody deletes the object by mistake. */
+    /** Simulates an accidental deletion of the object. */
     public void lose(String key) {
         StoredObject object = objects.remove(key);
         if (object != null) {
@@ -79,7 +79,7 @@ public final class SimStore {
         }
     }
 
-    /** What was lost is there again, where nobody has written since. */
+    /** Restores the lost objects whose keys have not been written since. */
     public void findLost() {
         lost.forEach(objects::putIfAbsent);
         lost.clear();
@@ -97,7 +97,7 @@ public final class SimStore {
         }
     }
 
-    /** All requests are refused for {@code ms}. */
+    /** Rejects all requests for {@code ms}. */
     public void storm(long ms) {
         stormEndsMs = time.nowMs() + ms;
     }

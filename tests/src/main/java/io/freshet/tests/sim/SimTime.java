@@ -84,7 +84,7 @@ public final class SimTime {
     }
 
     /** As {@link #note(SimProcess, String, long, long)}, with words for readers only. */
-    public void say(SimProcess process, java.util.function.Supplier<String> words) {
+    public void trace(SimProcess process, java.util.function.Supplier<String> words) {
         Consumer<String> out = trace;
         if (out != null) {
             out.accept(String.format("%12.3f ms  %-12s %s", nowNanos / 1e6, process.name(), words.get()));

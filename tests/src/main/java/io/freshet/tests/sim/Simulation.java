@@ -96,7 +96,7 @@ final class Simulation {
         return world.ledger.violation() == null && !needsOperator;
     }
 
-    /** New partitions go to brokers that have said that they are ready. */
+    /** New partitions are assigned to brokers that have reported that they are ready. */
     private void unfenceAll() {
         SimQuorum quorum = world.quorum();
         quorum.state()

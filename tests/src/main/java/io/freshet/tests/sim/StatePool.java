@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Tables of the metadata for the runs of one thread, one after the other: opening new ones costs more than a run. */
 public final class StatePool implements AutoCloseable {
-    /** After so many uses a table is made anew: what was deleted from it slows it down. */
+    /** A table is re-created after this many uses, because deleted entries slow it down. */
     private static final int MAX_USES = 20;
 
     private static final class Pooled {
@@ -34,7 +34,7 @@ public final class StatePool implements AutoCloseable {
     private final Deque<Pooled> free = new ArrayDeque<>();
     private final Deque<Pooled> freePartial = new ArrayDeque<>();
     private final List<Pooled> lent = new ArrayList<>();
-    private int made;
+    private int created;
 
     public StatePool(Path root) {
         this.root = root;
@@ -53,7 +53,7 @@ public final class StatePool implements AutoCloseable {
     private ManifestStore lend(Deque<Pooled> pool, BiFunction<Path, String, ManifestStore> open) {
         Pooled pooled = pool.poll();
         if (pooled == null) {
-            Path directory = root.resolve("state-" + made++);
+            Path directory = root.resolve("state-" + created++);
             pooled = new Pooled(open.apply(directory, "simulation"), directory);
         }
         pooled.uses++;
@@ -69,7 +69,7 @@ public final class StatePool implements AutoCloseable {
                 delete(pooled.directory);
             } else {
                 pooled.store.clear();
-                (pooled.store.holdings() == null ? free : freePartial).add(pooled);
+                (pooled.store.coverage() == null ? free : freePartial).add(pooled);
             }
         }
         lent.clear();

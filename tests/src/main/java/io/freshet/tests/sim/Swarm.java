@@ -7,7 +7,7 @@ package io.freshet.tests.sim;
  */
 public final class Swarm {
     public final double putFails;
-    public final double putLosesAnswer;
+    public final double putLosesResponse;
     public final double putIsLate;
     public final double putIsDoubled;
     public final double readFails;
@@ -16,7 +16,7 @@ public final class Swarm {
     public final double requestIsSlow;
     public final double deleteFails;
     public final double commandIsLost;
-    public final double answerIsLost;
+    public final double responseIsLost;
     public final double commandIsDoubled;
     public final double leaderIsLost;
     public final double followerStalls;
@@ -39,7 +39,7 @@ public final class Swarm {
 
     public Swarm(SimRandom random) {
         putFails = some(random, 0.5, 0.15);
-        putLosesAnswer = some(random, 0.5, 0.15);
+        putLosesResponse = some(random, 0.5, 0.15);
         putIsLate = some(random, 0.4, 0.1);
         putIsDoubled = some(random, 0.4, 0.1);
         readFails = some(random, 0.5, 0.1);
@@ -48,7 +48,7 @@ public final class Swarm {
         requestIsSlow = some(random, 0.5, 0.1);
         deleteFails = some(random, 0.5, 0.2);
         commandIsLost = some(random, 0.5, 0.1);
-        answerIsLost = some(random, 0.5, 0.1);
+        responseIsLost = some(random, 0.5, 0.1);
         commandIsDoubled = some(random, 0.5, 0.1);
         leaderIsLost = some(random, 0.4, 0.3);
         followerStalls = some(random, 0.5, 0.3);
@@ -69,8 +69,8 @@ public final class Swarm {
         tierDamages = some(random, 0.5, 0.3);
     }
 
-    private static double some(SimRandom random, double probability, double most) {
-        double amount = random.nextDouble() * most;
+    private static double some(SimRandom random, double probability, double max) {
+        double amount = random.nextDouble() * max;
         return random.chance(probability) ? amount : 0;
     }
 

@@ -71,9 +71,9 @@ final class Tidying implements AutoCloseable {
     }
 
     private static CompletableFuture<Set<Long>> counted(World world, CompletableFuture<Set<Long>> swap) {
-        return swap.thenApply(refused -> {
-            world.counts.add(refused.isEmpty() ? "compaction" : "compaction is refused in part");
-            return refused;
+        return swap.thenApply(rejected -> {
+            world.counts.add(rejected.isEmpty() ? "compaction" : "compaction is refused in part");
+            return rejected;
         });
     }
 

@@ -12,13 +12,13 @@ public final class World {
     /** How long after its sending a request may still take effect. */
     public static final int MAX_LATE_MS = 4_000;
 
-    /** How long a dead WAL's fence lies: longer than a zombie lives and a request travels. */
+    /** The retention of a dead WAL's fence, which exceeds the lifetime of a zombie and the delay of a request. */
     public static final long FENCE_RETENTION_MS = 30_000;
 
     static final List<List<String>> LANES =
             List.of(List.of("block"), List.of("s3"), List.of("s3"), List.of("block", "s3"), List.of("s3", "block"));
 
-    /** Age from which an object that the quorum does not know is garbage: twice as long as a commit may be under way, and more. */
+    /** The age at which an object unknown to the quorum is garbage: more than twice the maximum duration of a commit. */
     public final long orphanGraceMs;
 
     public final SimTime time;
@@ -74,12 +74,12 @@ public final class World {
                 states);
     }
 
-    /** The storage of brokers that others run on {@code ground}, with some of {@code lanes}. */
-    public World(Ground ground, List<List<String>> lanes, Sabotage sabotage, StatePool states) {
-        this.orphanGraceMs = ground.orphanGraceMs;
-        this.time = ground.time;
-        this.random = ground.random;
-        this.counts = ground.counts;
+    /** The storage of brokers that others run on {@code environment}, with some of {@code lanes}. */
+    public World(Ground environment, List<List<String>> lanes, Sabotage sabotage, StatePool states) {
+        this.orphanGraceMs = environment.orphanGraceMs;
+        this.time = environment.time;
+        this.random = environment.random;
+        this.counts = environment.counts;
         this.swarm = new Swarm(random);
         this.lanes = lanes.get(random.below(lanes.size()));
         this.hasDiskTier = random.chance(0.5);
@@ -87,7 +87,7 @@ public final class World {
         this.compactsAllStreams = random.chance(0.4);
         this.sabotage = sabotage;
         this.states = states;
-        this.process = ground.process == null ? newProcess("world") : ground.process;
+        this.process = environment.process == null ? newProcess("world") : environment.process;
         this.store = new SimStore(time);
         this.ledger = new Ledger(this);
     }

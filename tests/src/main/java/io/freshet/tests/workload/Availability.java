@@ -17,7 +17,7 @@ public final class Availability {
     /** One probe; guarded by the availability. */
     static final class Probe {
         private final long sentNanos;
-        private long answeredNanos;
+        private long respondedNanos;
         private boolean isFailed;
 
         private Probe(long sentNanos) {
@@ -25,7 +25,7 @@ public final class Availability {
         }
 
         private boolean isAcknowledged() {
-            return answeredNanos != 0 && !isFailed;
+            return respondedNanos != 0 && !isFailed;
         }
     }
 
@@ -49,11 +49,11 @@ public final class Availability {
     }
 
     synchronized void acknowledged(Probe probe) {
-        probe.answeredNanos = System.nanoTime();
+        probe.respondedNanos = System.nanoTime();
     }
 
     synchronized void failed(Probe probe) {
-        probe.answeredNanos = System.nanoTime();
+        probe.respondedNanos = System.nanoTime();
         probe.isFailed = true;
     }
 
@@ -69,7 +69,7 @@ public final class Availability {
                 if (failed == null && probe.isFailed) {
                     failed = probe;
                 } else if (failed != null && probe.isAcknowledged()) {
-                    outages.add(new Outage(partition, failed.sentNanos, probe.answeredNanos, true));
+                    outages.add(new Outage(partition, failed.sentNanos, probe.respondedNanos, true));
                     failed = null;
                 }
             }

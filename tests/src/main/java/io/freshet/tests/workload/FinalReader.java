@@ -15,24 +15,24 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads everything once more, from the start of each partition until all that was acknowledged has been passed. */
 final class FinalReader {
-    private final Board board;
+    private final WorkloadState state;
 
-    FinalReader(Board board) {
-        this.board = board;
+    FinalReader(WorkloadState state) {
+        this.state = state;
     }
 
-    /** Returns whether it came to the end in time; the history says what it saw. */
+    /** Returns whether it reached the end in time. The records that it read are in the history. */
     boolean read(Duration timeout) {
-        int process = board.newProcess();
+        int process = state.newProcess();
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<TopicPartition> all = new ArrayList<>();
-        for (int partition = 0; partition < board.partitions(); partition++) {
-            all.add(board.partition(partition));
+        for (int partition = 0; partition < state.partitions(); partition++) {
+            all.add(state.partition(partition));
         }
         // It has no zone, so what zone readers served is compared with the leaders' logs.
         Map<String, String> settings = Map.of("max.poll.records", "2000", "client.id", "", "client.rack", "");
-        try (KafkaConsumer<byte[], byte[]> consumer = board.consumer(settings)) {
-            board.history()
+        try (KafkaConsumer<byte[], byte[]> consumer = state.consumer(settings)) {
+            state.history()
                     .add(
                             process,
                             Type.OK,
@@ -42,7 +42,7 @@ final class FinalReader {
                             "");
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            long[] positions = new long[board.partitions()];
+            long[] positions = new long[state.partitions()];
             while (!isAtEnd(positions) && System.nanoTime() < deadlineNanos) {
                 poll(consumer, process, positions);
             }
@@ -57,19 +57,19 @@ final class FinalReader {
                 steps.add(PollingClient.step(record));
             }
             for (int partition = 0; partition < positions.length; partition++) {
-                positions[partition] = consumer.position(board.partition(partition));
+                positions[partition] = consumer.position(state.partition(partition));
             }
         } catch (KafkaException e) {
-            board.failed("final reader", e);
+            state.failed("final reader", e);
         }
         if (!steps.isEmpty()) {
-            board.history().add(process, Type.OK, Function.POLL, steps);
+            state.history().add(process, Type.OK, Function.POLL, steps);
         }
     }
 
     private boolean isAtEnd(long[] positions) {
         for (int partition = 0; partition < positions.length; partition++) {
-            if (positions[partition] < board.end(partition)) {
+            if (positions[partition] < state.end(partition)) {
                 return false;
             }
         }

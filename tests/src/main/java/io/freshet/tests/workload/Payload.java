@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A record's bytes: its value, some noise, and a checksum over both. */
 final class Payload {
-    private static final int LEAST_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int MIN_BYTES = Long.BYTES + Integer.BYTES;
 
     private Payload() {}
 
     static byte[] of(long value, int noiseBytes, Random random) {
-        byte[] bytes = new byte[LEAST_BYTES + noiseBytes];
+        byte[] bytes = new byte[MIN_BYTES + noiseBytes];
         random.nextBytes(bytes);
         ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(0, value);
         buffer.putInt(bytes.length - Integer.BYTES, checksum(bytes));
@@ -22,7 +22,7 @@ final class Payload {
 
     /** The value in {@code bytes}; one that was never sent when they are damaged. */
     static long valueOf(byte @Nullable [] bytes, long offset) {
-        if (bytes == null || bytes.length < LEAST_BYTES) {
+        if (bytes == null || bytes.length < MIN_BYTES) {
             return Long.MIN_VALUE + offset;
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);

@@ -23,14 +23,14 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consumer that reads as its {@link Manner} says, changes its mind now and then, and dies now and then. Polls that give
- * nothing are not written down. One thread.
+ * A consumer that reads according to its {@link Manner}, and occasionally changes what it reads or crashes. Empty polls are not recorded.
+ * Single-threaded.
  */
 final class PollingClient implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int POLLS_PER_CHANGE = 64;
 
-    private final Board board;
+    private final WorkloadState state;
     private final Random random;
     private final Manner manner;
     private final double lifeSeconds;
@@ -44,8 +44,8 @@ final class PollingClient implements Runnable {
         CONSUMER
     }
 
-    PollingClient(Board board, long seed, Manner manner, double lifeSeconds) {
-        this.board = board;
+    PollingClient(WorkloadState state, long seed, Manner manner, double lifeSeconds) {
+        this.state = state;
         this.random = new Random(seed);
         this.manner = manner;
         this.lifeSeconds = lifeSeconds;
@@ -53,11 +53,11 @@ final class PollingClient implements Runnable {
 
     @Override
     public void run() {
-        while (!board.isStopping()) {
+        while (!state.isStopping()) {
             try {
                 new Life().live();
             } catch (KafkaException e) {
-                board.failed("consumer " + manner, e);
+                state.failed("consumer " + manner, e);
             }
         }
     }
@@ -66,7 +66,7 @@ final class PollingClient implements Runnable {
         Map<String, String> settings = new HashMap<>();
         settings.put("max.poll.records", "1000");
         if (manner != Manner.ASSIGN) {
-            settings.put("group.id", "readers-" + manner + "-" + board.topic());
+            settings.put("group.id", "readers-" + manner + "-" + state.topic());
             settings.put("group.protocol", manner == Manner.CLASSIC ? "classic" : "consumer");
         }
         if (manner == Manner.CLASSIC) {
@@ -78,8 +78,8 @@ final class PollingClient implements Runnable {
 
     /** One client from its start to its death. */
     private final class Life {
-        private final int process = board.newProcess();
-        private final KafkaConsumer<byte[], byte[]> consumer = board.consumer(settings());
+        private final int process = state.newProcess();
+        private final KafkaConsumer<byte[], byte[]> consumer = state.consumer(settings());
         private final Set<String> rebalanced = new TreeSet<>();
         private final Set<TopicPartition> assigned = new HashSet<>();
         private boolean isBroken;
@@ -88,13 +88,13 @@ final class PollingClient implements Runnable {
             long deathNanos = System.nanoTime() + (long) (-Math.log(1 - random.nextDouble()) * lifeSeconds * 1e9);
             try {
                 begin();
-                while (!board.isStopping() && !isBroken && System.nanoTime() < deathNanos) {
+                while (!state.isStopping() && !isBroken && System.nanoTime() < deathNanos) {
                     if (manner == Manner.ASSIGN && random.nextInt(POLLS_PER_CHANGE) == 0) {
                         assign();
                     }
                     poll();
                 }
-                board.history().add(process, Type.INFO, Function.CRASH, List.of());
+                state.history().add(process, Type.INFO, Function.CRASH, List.of());
             } finally {
                 consumer.close(
                         random.nextBoolean()
@@ -109,23 +109,23 @@ final class PollingClient implements Runnable {
             if (manner == Manner.ASSIGN) {
                 assign();
             } else {
-                board.history().add(process, Type.OK, Function.SUBSCRIBE, List.of(), List.of(board.topic()), "");
-                consumer.subscribe(List.of(board.topic()), new Listener());
+                state.history().add(process, Type.OK, Function.SUBSCRIBE, List.of(), List.of(state.topic()), "");
+                consumer.subscribe(List.of(state.topic()), new Listener());
             }
         }
 
         /** Some partitions; those it had go on where they are, the others begin anywhere. */
         private void assign() {
             List<TopicPartition> wanted = new ArrayList<>();
-            for (int partition = 0; partition < board.partitions(); partition++) {
+            for (int partition = 0; partition < state.partitions(); partition++) {
                 if (random.nextInt(3) > 0) {
-                    wanted.add(board.partition(partition));
+                    wanted.add(state.partition(partition));
                 }
             }
             if (wanted.isEmpty()) {
-                wanted.add(board.partition(random.nextInt(board.partitions())));
+                wanted.add(state.partition(random.nextInt(state.partitions())));
             }
-            board.history()
+            state.history()
                     .add(
                             process,
                             Type.OK,
@@ -136,7 +136,7 @@ final class PollingClient implements Runnable {
             consumer.assign(wanted);
             for (TopicPartition partition : wanted) {
                 if (!assigned.contains(partition)) {
-                    long end = board.end(partition.partition());
+                    long end = state.end(partition.partition());
                     boolean isFromStart = random.nextInt(6) == 0 || end == 0;
                     consumer.seek(partition, isFromStart ? 0 : Math.max(0, end - random.nextInt(5000)));
                 }
@@ -158,11 +158,11 @@ final class PollingClient implements Runnable {
                 }
             } catch (KafkaException e) {
                 error = String.valueOf(e);
-                board.failed("consumer " + manner, e);
+                state.failed("consumer " + manner, e);
                 isBroken = steps.isEmpty();
             }
             if (!steps.isEmpty() || !error.isEmpty() || !rebalanced.isEmpty()) {
-                board.history()
+                state.history()
                         .add(
                                 process,
                                 error.isEmpty() ? Type.OK : Type.INFO,

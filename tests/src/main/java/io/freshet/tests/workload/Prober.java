@@ -16,28 +16,28 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one record to each partition ten times a second, gives each a second to be acknowledged and never repeats it: {@link
- * Availability} learns when which partition took writes. Each probe is a process of its own in the history. One thread, and the
- * producer's for its answers.
+ * Produces one record to each partition ten times per second, with a one-second timeout and no retries, so that {@link Availability} can
+ * track when each partition accepted writes. Each probe is a separate process in the history. Uses one thread, plus the producer's for
+ * callbacks.
  */
 final class Prober implements Runnable {
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private final Board board;
+    private final WorkloadState state;
     private final Availability availability;
     private final Random random = new Random(1);
 
-    Prober(Board board, Availability availability) {
-        this.board = board;
+    Prober(WorkloadState state, Availability availability) {
+        this.state = state;
         this.availability = availability;
     }
 
     @Override
     public void run() {
-        try (KafkaProducer<byte[], byte[]> producer = board.producer(settings())) {
+        try (KafkaProducer<byte[], byte[]> producer = state.producer(settings())) {
             long nextNanos = System.nanoTime();
-            while (!board.isStopping()) {
-                for (int partition = 0; partition < board.partitions(); partition++) {
+            while (!state.isStopping()) {
+                for (int partition = 0; partition < state.partitions(); partition++) {
                     probe(producer, partition);
                 }
                 nextNanos = Math.max(nextNanos + INTERVAL_NANOS, System.nanoTime());
@@ -63,21 +63,21 @@ final class Prober implements Runnable {
     }
 
     private void probe(KafkaProducer<byte[], byte[]> producer, int partition) {
-        int process = board.newProcess();
-        String key = board.partition(partition).toString();
-        long value = board.newValue(partition);
-        board.history().add(process, Type.INVOKE, Function.SEND, List.of(Step.send(key, value)));
+        int process = state.newProcess();
+        String key = state.partition(partition).toString();
+        long value = state.newValue(partition);
+        state.history().add(process, Type.INVOKE, Function.SEND, List.of(Step.send(key, value)));
         Availability.Probe probe = availability.sent(partition);
         try {
             producer.send(
-                    new ProducerRecord<>(board.topic(), partition, null, Payload.of(value, 0, random)),
-                    (metadata, error) -> answered(process, probe, Step.send(key, value), metadata, error));
+                    new ProducerRecord<>(state.topic(), partition, null, Payload.of(value, 0, random)),
+                    (metadata, error) -> onResponse(process, probe, Step.send(key, value), metadata, error));
         } catch (KafkaException e) {
-            answered(process, probe, Step.send(key, value), null, e);
+            onResponse(process, probe, Step.send(key, value), null, e);
         }
     }
 
-    private void answered(
+    private void onResponse(
             int process,
             Availability.Probe probe,
             Step sent,
@@ -85,13 +85,13 @@ final class Prober implements Runnable {
             @Nullable Exception error) {
         if (error != null || metadata == null) {
             availability.failed(probe);
-            board.failed("probe", error == null ? new IllegalStateException() : error);
-            board.history().add(process, Type.INFO, Function.SEND, List.of(sent), List.of(), String.valueOf(error));
+            state.failed("probe", error == null ? new IllegalStateException() : error);
+            state.history().add(process, Type.INFO, Function.SEND, List.of(sent), List.of(), String.valueOf(error));
             return;
         }
         availability.acknowledged(probe);
-        board.acknowledged(metadata.partition(), metadata.offset() + 1);
-        board.history()
+        state.acknowledged(metadata.partition(), metadata.offset() + 1);
+        state.history()
                 .add(process, Type.OK, Function.SEND, List.of(Step.send(sent.key(), metadata.offset(), sent.value())));
     }
 }

@@ -19,45 +19,45 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * An idempotent producer that sends a few records to random partitions, waits for all their answers, and goes on; now and then
- * it dies, answers or not, and another takes its place. One thread.
+ * An idempotent producer that repeatedly sends a few records to random partitions and waits for all responses. It occasionally crashes,
+ * even with requests in flight, and is replaced. Single-threaded.
  */
 final class SendingClient implements Runnable {
-    private static final int MOST_AT_ONCE = 300;
-    private static final int MOST_NOISE_BYTES = 400;
+    private static final int MAX_AT_ONCE = 300;
+    private static final int MAX_NOISE_BYTES = 400;
 
-    private final Board board;
+    private final WorkloadState state;
     private final Random random;
     private final double recordsPerSecond;
     private final double lifeSeconds;
-    private final boolean isPatient;
+    private final boolean hasLongTimeout;
     private final long beganNanos = System.nanoTime();
     private double sent;
 
     /**
      * @param lifeSeconds mean time to a crash
-     * @param isPatient whether it waits for answers through a long outage, so that few outcomes are unknown
+     * @param hasLongTimeout whether it waits for responses through a long outage, so that few outcomes are unknown
      */
-    SendingClient(Board board, long seed, double recordsPerSecond, double lifeSeconds, boolean isPatient) {
-        this.board = board;
+    SendingClient(WorkloadState state, long seed, double recordsPerSecond, double lifeSeconds, boolean hasLongTimeout) {
+        this.state = state;
         this.random = new Random(seed);
         this.recordsPerSecond = recordsPerSecond;
         this.lifeSeconds = lifeSeconds;
-        this.isPatient = isPatient;
+        this.hasLongTimeout = hasLongTimeout;
     }
 
     @Override
     public void run() {
-        while (!board.isStopping()) {
+        while (!state.isStopping()) {
             live();
         }
     }
 
     private void live() {
-        int process = board.newProcess();
+        int process = state.newProcess();
         long deathNanos = System.nanoTime() + (long) (-Math.log(1 - random.nextDouble()) * lifeSeconds * 1e9);
-        try (KafkaProducer<byte[], byte[]> producer = board.producer(settings())) {
-            while (!board.isStopping() && System.nanoTime() < deathNanos) {
+        try (KafkaProducer<byte[], byte[]> producer = state.producer(settings())) {
+            while (!state.isStopping() && System.nanoTime() < deathNanos) {
                 int count = due();
                 if (count == 0) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
@@ -65,11 +65,11 @@ final class SendingClient implements Runnable {
                     send(producer, process, count, false);
                 }
             }
-            if (!board.isStopping()) {
+            if (!state.isStopping()) {
                 if (random.nextBoolean()) {
                     send(producer, process, 1 + random.nextInt(20), true);
                 }
-                board.history().add(process, Type.INFO, Function.CRASH, List.of());
+                state.history().add(process, Type.INFO, Function.CRASH, List.of());
                 producer.close(Duration.ZERO);
             }
         }
@@ -82,9 +82,9 @@ final class SendingClient implements Runnable {
                 "linger.ms",
                 Integer.toString(random.nextInt(10)),
                 "request.timeout.ms",
-                isPatient ? "5000" : "2000",
+                hasLongTimeout ? "5000" : "2000",
                 "delivery.timeout.ms",
-                isPatient ? "120000" : "6000",
+                hasLongTimeout ? "120000" : "6000",
                 "max.block.ms",
                 "10000");
     }
@@ -93,7 +93,7 @@ final class SendingClient implements Runnable {
     private int due() {
         double all = recordsPerSecond * (System.nanoTime() - beganNanos) / 1e9;
         sent = Math.max(sent, all - Math.max(recordsPerSecond, 1));
-        int count = (int) Math.min(MOST_AT_ONCE, all - sent);
+        int count = (int) Math.min(MAX_AT_ONCE, all - sent);
         sent += count;
         return count;
     }
@@ -102,16 +102,16 @@ final class SendingClient implements Runnable {
         List<Step> invoked = new ArrayList<>(count);
         int[] partitions = new int[count];
         for (int i = 0; i < count; i++) {
-            partitions[i] = random.nextInt(board.partitions());
-            invoked.add(Step.send(board.partition(partitions[i]).toString(), board.newValue(partitions[i])));
+            partitions[i] = random.nextInt(state.partitions());
+            invoked.add(Step.send(state.partition(partitions[i]).toString(), state.newValue(partitions[i])));
         }
-        board.history().add(process, Type.INVOKE, Function.SEND, invoked);
-        List<Future<RecordMetadata>> answers = new ArrayList<>(count);
+        state.history().add(process, Type.INVOKE, Function.SEND, invoked);
+        List<Future<RecordMetadata>> responses = new ArrayList<>(count);
         Outcome outcome = new Outcome();
         for (int i = 0; i < count && outcome.isGood(); i++) {
-            byte[] value = Payload.of(invoked.get(i).value(), random.nextInt(MOST_NOISE_BYTES), random);
+            byte[] value = Payload.of(invoked.get(i).value(), random.nextInt(MAX_NOISE_BYTES), random);
             try {
-                answers.add(producer.send(new ProducerRecord<>(board.topic(), partitions[i], null, value)));
+                responses.add(producer.send(new ProducerRecord<>(state.topic(), partitions[i], null, value)));
             } catch (KafkaException e) {
                 outcome.failed(e);
             }
@@ -121,13 +121,13 @@ final class SendingClient implements Runnable {
         }
         for (int i = 0; i < count; i++) {
             Step step = invoked.get(i);
-            long offset = i < answers.size() ? outcome.offset(answers.get(i)) : Step.UNKNOWN;
+            long offset = i < responses.size() ? outcome.offset(responses.get(i)) : Step.UNKNOWN;
             if (offset != Step.UNKNOWN) {
-                board.acknowledged(partitions[i], offset + 1);
+                state.acknowledged(partitions[i], offset + 1);
             }
             outcome.steps.add(Step.send(step.key(), offset, step.value()));
         }
-        board.history()
+        state.history()
                 .add(
                         process,
                         outcome.isGood() ? Type.OK : Type.INFO,
@@ -148,13 +148,13 @@ final class SendingClient implements Runnable {
 
         void failed(Throwable cause) {
             error = String.valueOf(cause);
-            board.failed("producer", cause);
+            state.failed("producer", cause);
         }
 
         /** Waits; the producer's delivery time-out bounds it. */
-        long offset(Future<RecordMetadata> answer) {
+        long offset(Future<RecordMetadata> response) {
             try {
-                RecordMetadata metadata = answer.get();
+                RecordMetadata metadata = response.get();
                 return metadata.hasOffset() ? metadata.offset() : Step.UNKNOWN;
             } catch (ExecutionException e) {
                 failed(e.getCause() == null ? e : e.getCause());

@@ -22,31 +22,31 @@ import org.apache.kafka.common.TopicPartition;
 final class StableEnds {
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     /** More than a transaction's time, and the pause between the coordinator's looks at it. */
-    private static final long MOST_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_NANOS = Duration.ofSeconds(30).toNanos();
 
-    private final Board board;
+    private final WorkloadState state;
 
-    StableEnds(Board board) {
-        this.board = board;
+    StableEnds(WorkloadState state) {
+        this.state = state;
     }
 
     /** Every record of the topic counts from here on as one that must be read, if its transaction was committed. */
     void await() throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + MOST_NANOS;
+        long deadlineNanos = System.nanoTime() + MAX_NANOS;
         List<Step> ends = List.of();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", board.bootstrap()))) {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", state.bootstrap()))) {
             while ((ends.isEmpty() || !isStable(ends)) && System.nanoTime() - deadlineNanos < 0) {
                 try {
                     ends = ends(admin);
                 } catch (ExecutionException e) {
-                    board.failed("ends", e);
+                    state.failed("ends", e);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
-        board.history().add(board.newProcess(), Type.OK, Function.ENDS, ends);
+        state.history().add(state.newProcess(), Type.OK, Function.ENDS, ends);
         for (int partition = 0; partition < ends.size(); partition++) {
-            board.acknowledged(partition, ends.get(partition).offset());
+            state.acknowledged(partition, ends.get(partition).offset());
         }
     }
 
@@ -58,21 +58,21 @@ final class StableEnds {
         List<Long> all = offsets(admin, IsolationLevel.READ_UNCOMMITTED);
         List<Long> stable = offsets(admin, IsolationLevel.READ_COMMITTED);
         List<Step> ends = new ArrayList<>();
-        for (int partition = 0; partition < board.partitions(); partition++) {
-            ends.add(Step.poll(board.partition(partition).toString(), stable.get(partition), all.get(partition)));
+        for (int partition = 0; partition < state.partitions(); partition++) {
+            ends.add(Step.poll(state.partition(partition).toString(), stable.get(partition), all.get(partition)));
         }
         return ends;
     }
 
     private List<Long> offsets(Admin admin, IsolationLevel isolation) throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-        for (int partition = 0; partition < board.partitions(); partition++) {
-            latest.put(board.partition(partition), OffsetSpec.latest());
+        for (int partition = 0; partition < state.partitions(); partition++) {
+            latest.put(state.partition(partition), OffsetSpec.latest());
         }
         ListOffsetsResult result = admin.listOffsets(latest, new ListOffsetsOptions(isolation));
         List<Long> offsets = new ArrayList<>();
-        for (int partition = 0; partition < board.partitions(); partition++) {
-            offsets.add(result.partitionResult(board.partition(partition)).get().offset());
+        for (int partition = 0; partition < state.partitions(); partition++) {
+            offsets.add(result.partitionResult(state.partition(partition)).get().offset());
         }
         return offsets;
     }

@@ -13,27 +13,27 @@ import org.apache.kafka.common.KafkaException;
  * transactional id, and the coordinator when its time is over if not. One thread.
  */
 final class TransactingClient implements Runnable {
-    private static final int MOST_PAUSE_MS = 60;
+    private static final int MAX_PAUSE_MS = 60;
     private static final Duration LAST_COMMIT = Duration.ofSeconds(60);
 
-    private final Board board;
+    private final WorkloadState state;
     private final Random random;
     private final double lifeSeconds;
     private final String name;
     private final LongAdder commits;
     private int names;
 
-    TransactingClient(Board board, int number, long seed, double lifeSeconds, LongAdder commits) {
+    TransactingClient(WorkloadState state, int number, long seed, double lifeSeconds, LongAdder commits) {
         this.commits = commits;
-        this.board = board;
+        this.state = state;
         this.random = new Random(seed);
         this.lifeSeconds = lifeSeconds;
-        this.name = board.topic() + "-" + number + "-";
+        this.name = state.topic() + "-" + number + "-";
     }
 
     @Override
     public void run() {
-        while (!board.isStopping()) {
+        while (!state.isStopping()) {
             live();
             names += random.nextInt(3) == 0 ? 1 : 0;
         }
@@ -47,27 +47,27 @@ final class TransactingClient implements Runnable {
 
     private void live() {
         long deathNanos = System.nanoTime() + (long) (-Math.log(1 - random.nextDouble()) * lifeSeconds * 1e9);
-        try (TransactionalProcess process = new TransactionalProcess(board, name + names, random)) {
+        try (TransactionalProcess process = new TransactionalProcess(state, name + names, random)) {
             boolean isAlive = true;
-            while (isAlive && !board.isStopping()) {
+            while (isAlive && !state.isStopping()) {
                 boolean dies = System.nanoTime() - deathNanos > 0;
                 TransactionalProcess.End end = dies
                         ? TransactionalProcess.End.OPEN
                         : random.nextInt(4) == 0 ? TransactionalProcess.End.ABORT : TransactionalProcess.End.COMMIT;
                 isAlive = process.transact(end);
                 commits.add(isAlive && end == TransactionalProcess.End.COMMIT ? 1 : 0);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MOST_PAUSE_MS)));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_PAUSE_MS)));
             }
         } catch (KafkaException e) {
-            board.failed("transactional client", e);
+            state.failed("transactional client", e);
         }
     }
 
     private boolean canCommit() {
-        try (TransactionalProcess process = new TransactionalProcess(board, name + names, random)) {
+        try (TransactionalProcess process = new TransactionalProcess(state, name + names, random)) {
             return process.transact(TransactionalProcess.End.COMMIT);
         } catch (KafkaException e) {
-            board.failed("last transaction", e);
+            state.failed("last transaction", e);
             return false;
         }
     }

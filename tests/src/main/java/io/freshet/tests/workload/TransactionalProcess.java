@@ -34,9 +34,9 @@ import org.apache.kafka.common.errors.TimeoutException;
  */
 final class TransactionalProcess implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final int MOST_SENDS = 6;
+    private static final int MAX_SENDS = 6;
 
-    private final Board board;
+    private final WorkloadState state;
     private final Random random;
     private final int process;
     private final KafkaProducer<byte[], byte[]> producer;
@@ -51,25 +51,25 @@ final class TransactionalProcess implements AutoCloseable {
     }
 
     /** Ends what another with this id has left open. */
-    TransactionalProcess(Board board, String transactionalId, Random random) {
-        this.board = board;
+    TransactionalProcess(WorkloadState state, String transactionalId, Random random) {
+        this.state = state;
         this.random = random;
-        this.process = board.newProcess();
-        this.producer = board.producer(Map.of(
+        this.process = state.newProcess();
+        this.producer = state.producer(Map.of(
                 "transactional.id", transactionalId,
                 "transaction.timeout.ms", Integer.toString(2000 + random.nextInt(4000)),
                 "linger.ms", "0",
                 "request.timeout.ms", "2000",
                 "delivery.timeout.ms", "6000",
                 "max.block.ms", "6000"));
-        this.consumer = board.consumer(Map.of(
-                "group.id", "transactors-" + board.topic(),
+        this.consumer = state.consumer(Map.of(
+                "group.id", "transactors-" + state.topic(),
                 "session.timeout.ms", "6000",
                 "heartbeat.interval.ms", "1000",
                 "max.poll.records", "200"));
         try {
             producer.initTransactions();
-            consumer.subscribe(List.of(board.topic()), new Listener());
+            consumer.subscribe(List.of(state.topic()), new Listener());
         } catch (KafkaException e) {
             close();
             throw e;
@@ -80,7 +80,7 @@ final class TransactionalProcess implements AutoCloseable {
     boolean transact(End end) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
         Transaction transaction = new Transaction(records);
-        board.history().add(process, Type.INVOKE, Function.TXN, transaction.invoked);
+        state.history().add(process, Type.INVOKE, Function.TXN, transaction.invoked);
         Type outcome = Type.FAIL;
         String error = "";
         try {
@@ -94,9 +94,9 @@ final class TransactionalProcess implements AutoCloseable {
             }
         } catch (KafkaException e) {
             error = String.valueOf(e);
-            board.failed("transactional client", e);
+            state.failed("transactional client", e);
         }
-        board.history().add(process, outcome, Function.TXN, transaction.steps(), List.copyOf(positionsSet), error);
+        state.history().add(process, outcome, Function.TXN, transaction.steps(), List.copyOf(positionsSet), error);
         positionsSet.clear();
         if (outcome == Type.FAIL) {
             transaction.goBack();
@@ -105,11 +105,11 @@ final class TransactionalProcess implements AutoCloseable {
     }
 
     private void commit(Transaction transaction) {
-        board.history().add(process, Type.INVOKE, Function.COMMIT, transaction.invoked);
+        state.history().add(process, Type.INVOKE, Function.COMMIT, transaction.invoked);
         try {
             producer.commitTransaction();
         } catch (TimeoutException e) {
-            board.failed("first commit", e);
+            state.failed("first commit", e);
             producer.commitTransaction();
         }
         transaction.acknowledge();
@@ -126,14 +126,14 @@ final class TransactionalProcess implements AutoCloseable {
         private final ConsumerRecords<byte[], byte[]> consumed;
         private final List<Step> invoked = new ArrayList<>();
         private final List<Integer> partitions = new ArrayList<>();
-        private final List<Future<RecordMetadata>> answers = new ArrayList<>();
+        private final List<Future<RecordMetadata>> responses = new ArrayList<>();
 
         Transaction(ConsumerRecords<byte[], byte[]> consumed) {
             this.consumed = consumed;
-            for (int i = 1 + random.nextInt(MOST_SENDS); i > 0; i--) {
-                int partition = random.nextInt(board.partitions());
+            for (int i = 1 + random.nextInt(MAX_SENDS); i > 0; i--) {
+                int partition = random.nextInt(state.partitions());
                 partitions.add(partition);
-                invoked.add(Step.send(board.partition(partition).toString(), board.newValue(partition)));
+                invoked.add(Step.send(state.partition(partition).toString(), state.newValue(partition)));
             }
         }
 
@@ -141,7 +141,7 @@ final class TransactionalProcess implements AutoCloseable {
             producer.beginTransaction();
             for (int i = 0; i < invoked.size(); i++) {
                 byte[] value = Payload.of(invoked.get(i).value(), random.nextInt(100), random);
-                answers.add(producer.send(new ProducerRecord<>(board.topic(), partitions.get(i), null, value)));
+                responses.add(producer.send(new ProducerRecord<>(state.topic(), partitions.get(i), null, value)));
             }
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
             for (TopicPartition partition : consumed.partitions()) {
@@ -163,14 +163,14 @@ final class TransactionalProcess implements AutoCloseable {
             for (int i = 0; i < invoked.size(); i++) {
                 Step step = invoked.get(i);
                 steps.add(Step.send(
-                        step.key(), i < answers.size() ? offset(answers.get(i)) : Step.UNKNOWN, step.value()));
+                        step.key(), i < responses.size() ? offset(responses.get(i)) : Step.UNKNOWN, step.value()));
             }
             return steps;
         }
 
         void acknowledge() {
-            for (int i = 0; i < answers.size(); i++) {
-                board.acknowledged(partitions.get(i), offset(answers.get(i)) + 1);
+            for (int i = 0; i < responses.size(); i++) {
+                state.acknowledged(partitions.get(i), offset(responses.get(i)) + 1);
             }
         }
 
@@ -185,11 +185,11 @@ final class TransactionalProcess implements AutoCloseable {
         }
     }
 
-    private static long offset(Future<RecordMetadata> answer) {
+    private static long offset(Future<RecordMetadata> response) {
         try {
-            return answer.isDone() ? answer.get().offset() : Step.UNKNOWN;
+            return response.isDone() ? response.get().offset() : Step.UNKNOWN;
         } catch (ExecutionException e) {
-            return Step.UNKNOWN; // the transaction's outcome tells
+            return Step.UNKNOWN; // decided by the transaction
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Step.UNKNOWN;

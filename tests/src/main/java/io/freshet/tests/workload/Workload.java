@@ -18,28 +18,28 @@ import org.apache.kafka.clients.admin.NewTopic;
 public final class Workload implements AutoCloseable {
     private static final int STOP_SECONDS = 150;
 
-    private final Board board;
-    private final Board transactions;
+    private final WorkloadState state;
+    private final WorkloadState transactions;
     private final HistoryWriter history;
     private final Availability availability;
     private final LongAdder commits = new LongAdder();
     private final List<Thread> threads = new ArrayList<>();
 
-    private Workload(Board board, Board transactions, HistoryWriter history) {
-        this.board = board;
+    private Workload(WorkloadState state, WorkloadState transactions, HistoryWriter history) {
+        this.state = state;
         this.transactions = transactions;
         this.history = history;
-        this.availability = new Availability(board.partitions());
+        this.availability = new Availability(state.partitions());
     }
 
     /**
-     * What the clients do.
+     * The options of the workload.
      *
-     * @param topic made anew, and beside it another for transactions
-     * @param configs the topic's
-     * @param recordsPerSecond of all producers together
-     * @param transactors transactional clients, each with a reader of committed records beside it
-     * @param lifeSeconds mean time until a client crashes
+     * @param topic created for the run, along with a second topic for transactions
+     * @param configs the topic's configuration
+     * @param recordsPerSecond the total throughput of all producers
+     * @param transactors the number of transactional clients, each paired with a read-committed consumer
+     * @param lifeSeconds the mean time until a client crashes
      * @param zones the availability zones of the clients; empty for none
      */
     public record Options(
@@ -69,8 +69,9 @@ public final class Workload implements AutoCloseable {
                     .get();
         }
         HistoryWriter history = HistoryWriter.create(historyFile);
-        Board board = new Board(options.bootstrap(), options.topic(), options.partitions(), options.zones(), history);
-        Workload workload = new Workload(board, board.withTransactions(transactional), history);
+        WorkloadState state =
+                new WorkloadState(options.bootstrap(), options.topic(), options.partitions(), options.zones(), history);
+        Workload workload = new Workload(state, state.withTransactions(transactional), history);
         workload.startClients(options);
         return workload;
     }
@@ -80,7 +81,7 @@ public final class Workload implements AutoCloseable {
             start(
                     "producer-" + i,
                     new SendingClient(
-                            board,
+                            state,
                             options.seed() + i,
                             options.recordsPerSecond() / options.producers(),
                             options.lifeSeconds(),
@@ -91,7 +92,7 @@ public final class Workload implements AutoCloseable {
             start(
                     "consumer-" + i,
                     new PollingClient(
-                            board, options.seed() + 1000 + i, manners[i % manners.length], options.lifeSeconds()));
+                            state, options.seed() + 1000 + i, manners[i % manners.length], options.lifeSeconds()));
         }
         for (int i = 0; i < options.transactors(); i++) {
             long seed = options.seed() + 2000 + i;
@@ -100,13 +101,13 @@ public final class Workload implements AutoCloseable {
                     "committed-reader-" + i,
                     new PollingClient(transactions, seed + 1000, manners[i % manners.length], options.lifeSeconds()));
         }
-        start("prober", new Prober(board, availability));
+        start("prober", new Prober(state, availability));
     }
 
     private void start(String name, Runnable client) {
         Thread thread = new Thread(client, name);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((which, error) -> board.failed(which.getName() + " died", error));
+        thread.setUncaughtExceptionHandler((which, error) -> state.failed(which.getName() + " died", error));
         thread.start();
         threads.add(thread);
     }
@@ -122,7 +123,7 @@ public final class Workload implements AutoCloseable {
 
     /** Errors that clients met: who and what, and how often. They are no anomalies. */
     public Map<String, Long> errors() {
-        return board.errors();
+        return state.errors();
     }
 
     /**
@@ -141,11 +142,11 @@ public final class Workload implements AutoCloseable {
                 problems.add(thread.getName() + " is stuck");
             }
         }
-        board.errors().keySet().stream()
+        state.errors().keySet().stream()
                 .filter(error -> error.contains(" died"))
                 .forEach(problems::add);
         new StableEnds(transactions).await();
-        for (Board each : List.of(board, transactions)) {
+        for (WorkloadState each : List.of(state, transactions)) {
             if (!new FinalReader(each).read(finalReads)) {
                 problems.add("the final polls of " + each.topic() + " did not reach all acknowledged offsets within "
                         + finalReads.toSeconds() + " s");
@@ -156,7 +157,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private void stop() {
-        board.stop();
+        state.stop();
         transactions.stop();
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.kafka.raft;
 
-import io.freshet.metadata.log.RaftGround.ClientParts;
+import io.freshet.metadata.log.RaftEnvironment.ClientParts;
 import io.freshet.metadata.log.RaftLogSettings;
 import io.freshet.metadata.record.MetadataLogSerde;
 import java.util.Random;

@@ -13,9 +13,9 @@ import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.mirror.MirrorObject.Header;
 import io.freshet.metadata.mirror.MirrorObject.Kind;
 import io.freshet.metadata.record.CatalogRecord;
+import io.freshet.metadata.record.FreshetRecord;
 import io.freshet.metadata.record.MemberRecord;
 import io.freshet.metadata.record.ObjectRecord;
-import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RegistryRecord;
 import io.freshet.metadata.record.RowsRecord;
@@ -48,7 +48,7 @@ public final class MirrorTarget implements FuzzTarget {
                 new PlaceWalRecord(1, 2, new WalPlacement(1, List.of(new WalStore("s3://bucket", "mark")))),
                 new RegistryRecord(new RegistryCommit(1, 2, List.of(new Change("key", "value"))))));
         for (int kind = 0; kind < 22; kind++) {
-            OwnRecord empty = OwnRecord.forApiKey((short) (OwnRecord.FIRST_API_KEY + kind));
+            FreshetRecord empty = FreshetRecord.forApiKey((short) (FreshetRecord.FIRST_API_KEY + kind));
             if (records.stream().noneMatch(record -> record.apiKey() == empty.apiKey())) {
                 records.add(empty);
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
-import io.freshet.tests.badinput.AnnouncingCrowd.Manners;
+import io.freshet.tests.badinput.AnnouncingClients.Manners;
 import io.netty.util.internal.PlatformDependent;
 import java.io.File;
 import java.io.IOException;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bytes that no honest client sends: the server answers or disconnects, stays up, and keeps nothing. */
+/** Sends malformed input. The server must respond or disconnect, stay up, and retain nothing. */
 @RunsAlone
 @Slow.Security
 class BadInputIT {
@@ -68,7 +68,7 @@ class BadInputIT {
     private static final String USED_MEMORY = "freshet_network_request_memory_bytes";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static final CapturedLog LOG = new CapturedLog();
     private static EmbeddedServer server;
@@ -80,7 +80,7 @@ class BadInputIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = EmbeddedServer.start(folder, Map.of());
+        server = EmbeddedServer.start(directory, Map.of());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             var created = admin.createTopics(List.of(
                     new NewTopic("healthy", 1, (short) 1),
@@ -146,9 +146,9 @@ class BadInputIT {
     private static List<Target> targets() throws IOException {
         try (RawConnection connection = new RawConnection(server.port())) {
             connection.send(RawConnection.aliveRequest());
-            ByteBuffer answer = connection.receive(HANG_MS);
-            answer.getInt();
-            ApiVersionsResponse versions = ApiVersionsResponse.parse(new ByteBufferAccessor(answer), (short) 0);
+            ByteBuffer response = connection.receive(HANG_MS);
+            response.getInt();
+            ApiVersionsResponse versions = ApiVersionsResponse.parse(new ByteBufferAccessor(response), (short) 0);
             List<Target> targets = new ArrayList<>();
             versions.data().apiKeys().forEach(key -> {
                 ApiKeys api = ApiKeys.forId(key.apiKey());
@@ -163,7 +163,7 @@ class BadInputIT {
     }
 
     @Test
-    void everyRequestWithLiesInItIsAnsweredOrEndsItsConnection() throws Exception {
+    void everyMalformedRequestGetsAResponseOrEndsItsConnection() throws Exception {
         long seed = Long.getLong("fuzz.seed", 6232951115073L);
         System.out.println("seed " + seed + " (replay with -Dfuzz.seed=" + seed + ")");
         List<Target> targets = targets();
@@ -195,7 +195,7 @@ class BadInputIT {
         }
         System.out.println("sent " + sent + ", ends " + ends);
         assertThat(failures).isEmpty();
-        assertThat(ends.get(RawConnection.End.ANSWERED).get()).isGreaterThan(REQUESTS / 10);
+        assertThat(ends.get(RawConnection.End.RESPONDED).get()).isGreaterThan(REQUESTS / 10);
         assertThat(usedHeap() - heapBefore).isLessThan(64 << 20);
         assertThat(PlatformDependent.usedDirectMemory()).isLessThan(256 << 20);
     }
@@ -228,7 +228,7 @@ class BadInputIT {
                 if (end == RawConnection.End.WAITING && !connection.endsWhenClientDoes(HANG_MS)) {
                     failures.add("A connection hangs after " + target + ", client seed " + seed);
                 }
-                if (end != RawConnection.End.ANSWERED) {
+                if (end != RawConnection.End.RESPONDED) {
                     connection.close();
                     connection = null;
                 }
@@ -299,7 +299,7 @@ class BadInputIT {
     }
 
     @Test
-    void aFloodOfPipelinedRequestsIsAnsweredInOrder() throws Exception {
+    void aFloodOfPipelinedRequestsIsServedInOrder() throws Exception {
         ByteBuffer records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[100]))
                 .buffer();
         int count = 10_000;
@@ -317,9 +317,9 @@ class BadInputIT {
             sender.join(1000);
             healthyClientWorks();
             for (int i = 0; i < count; i++) {
-                ByteBuffer answer = connection.receive(HANG_MS);
-                assertThat(answer).isNotNull();
-                assertThat(answer.getInt(0)).isEqualTo(i);
+                ByteBuffer response = connection.receive(HANG_MS);
+                assertThat(response).isNotNull();
+                assertThat(response.getInt(0)).isEqualTo(i);
             }
             sender.join();
         }
@@ -353,12 +353,12 @@ class BadInputIT {
 
     @Test
     void hugeAnnouncedRequestsTakeNothingFromOthers() throws Exception {
-        withCrowd(50, new Manners(100 << 20, 8, 0, true), crowd -> assertProducesQuickly(100));
+        withNoisyNeighbors(50, new Manners(100 << 20, 8, 0, true), clients -> assertProducesQuickly(100));
     }
 
     @Test
     void manyAnnouncedRequestsTakeNothingFromOthers() throws Exception {
-        withCrowd(600, new Manners(2 << 20, 8, 0, true), crowd -> {
+        withNoisyNeighbors(600, new Manners(2 << 20, 8, 0, true), clients -> {
             assertProducesQuickly(100);
             assertThat(server.metric(USED_MEMORY)).isLessThan(1 << 20);
         });
@@ -366,12 +366,12 @@ class BadInputIT {
 
     @Test
     void drippingRequestsTakeNothingFromOthers() throws Exception {
-        withCrowd(600, new Manners(2 << 20, 8, 500, true), crowd -> assertProducesQuickly(100));
+        withNoisyNeighbors(600, new Manners(2 << 20, 8, 500, true), clients -> assertProducesQuickly(100));
     }
 
     @Test
-    void aCrowdThatHoldsMemoryAndComesBackOnlySlowsLargerRequestsDown() throws Exception {
-        withCrowd(600, new Manners(2 << 20, 64 << 10, 500, true), crowd -> {
+    void noisyNeighborsThatHoldMemoryAndComeBackOnlySlowLargerRequestsDown() throws Exception {
+        withNoisyNeighbors(600, new Manners(2 << 20, 64 << 10, 500, true), clients -> {
             Awaitility.await("the memory is used up")
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> server.metric("freshet_network_request_memory_waiting") > 100);
@@ -381,33 +381,34 @@ class BadInputIT {
                 healthy.send(new ProducerRecord<>("healthy", new byte[200_000])).get(20, TimeUnit.SECONDS);
                 System.out.printf("a larger send: %d ms%n", (System.nanoTime() - begin) / 1_000_000);
             }
-            assertThat(crowd.ended()).isGreaterThan(100);
+            assertThat(clients.ended()).isGreaterThan(100);
             assertThat(server.metric("freshet_network_errors_total{reason=\"stalled\""))
                     .isGreaterThan(100);
         });
     }
 
     @Test
-    void aCrowdWithHugeRequestsThatComesBackDoesNotKeepLargerOnesOut() throws Exception {
-        withCrowd(50, new Manners(100 << 20, 64 << 10, 500, true), crowd -> {
+    void noisyNeighborsWithHugeRequestsThatComeBackDoNotKeepLargerOnesOut() throws Exception {
+        withNoisyNeighbors(50, new Manners(100 << 20, 64 << 10, 500, true), clients -> {
             assertProducesQuickly(100);
             for (int i = 0; i < 20; i++) {
                 healthy.send(new ProducerRecord<>("healthy", new byte[900_000])).get(5, TimeUnit.SECONDS);
             }
             Awaitility.await("those that wait take their turn")
                     .atMost(Duration.ofSeconds(20))
-                    .until(() -> crowd.ended() > 3);
+                    .until(() -> clients.ended() > 3);
         });
     }
 
-    private static void withCrowd(int count, Manners manners, ThrowingConsumer<AnnouncingCrowd> work) throws Exception {
+    private static void withNoisyNeighbors(int count, Manners manners, ThrowingConsumer<AnnouncingClients> work)
+            throws Exception {
         int filesBefore = openFiles();
-        try (AnnouncingCrowd crowd = new AnnouncingCrowd(server.port(), count, manners)) {
+        try (AnnouncingClients clients = new AnnouncingClients(server.port(), count, manners)) {
             Awaitility.await("the crowd is here")
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> server.metric(CONNECTIONS) >= count);
-            work.accept(crowd);
-            System.out.printf("%s: %d opened, %d ended by the server%n", manners, crowd.opened(), crowd.ended());
+            work.accept(clients);
+            System.out.printf("%s: %d opened, %d ended by the server%n", manners, clients.opened(), clients.ended());
         }
         Awaitility.await("file descriptors are closed")
                 .atMost(Duration.ofSeconds(20))
@@ -418,7 +419,7 @@ class BadInputIT {
         return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
     }
 
-    /** One send at a time, each acknowledged by all in a small part of its client's patience. */
+    /** Sends one record at a time. Each must be fully acknowledged within a small fraction of the client's timeout. */
     private static void assertProducesQuickly(int count) throws Exception {
         long slowestNanos = 0;
         for (int i = 0; i < count; i++) {
@@ -431,7 +432,7 @@ class BadInputIT {
     }
 
     @Test
-    void compressionBombsAreRefusedInLittleMemoryAndTime() throws Exception {
+    void compressionBombsAreRejectedInLittleMemoryAndTime() throws Exception {
         List<CompressionType> codecs =
                 List.of(CompressionType.GZIP, CompressionType.ZSTD, CompressionType.LZ4, CompressionType.SNAPPY);
         for (CompressionType codec : codecs) {
@@ -441,10 +442,10 @@ class BadInputIT {
                     long begin = System.nanoTime();
                     try (RawConnection connection = new RawConnection(server.port())) {
                         connection.send(produce(topic, bomb.duplicate(), 77));
-                        ByteBuffer answer = connection.receive(HANG_MS);
-                        assertThat(answer).isNotNull();
-                        answer.getInt();
-                        ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(answer), (short) 8);
+                        ByteBuffer response = connection.receive(HANG_MS);
+                        assertThat(response).isNotNull();
+                        response.getInt();
+                        ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(response), (short) 8);
                         short code = data.responses()
                                 .iterator()
                                 .next()

@@ -30,7 +30,7 @@ final class RawConnection implements AutoCloseable {
 
     /** How a connection behaved after a request. */
     enum End {
-        ANSWERED,
+        RESPONDED,
         DISCONNECTED,
         WAITING
     }
@@ -96,7 +96,7 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Sends {@code request} and a question that is always answered, then reads up to that answer. */
+    /** Sends {@code request} followed by a request that always gets a response, and reads up to that response. */
     End tryOut(ByteBuffer request, int correlationId, int timeoutMs) throws IOException {
         try {
             send(request, aliveRequest());
@@ -117,7 +117,7 @@ final class RawConnection implements AutoCloseable {
                     throw new AssertionError("The second of two requests was not answered after the first: " + second);
                 }
             }
-            return End.ANSWERED;
+            return End.RESPONDED;
         } catch (SocketTimeoutException e) {
             return End.WAITING;
         }

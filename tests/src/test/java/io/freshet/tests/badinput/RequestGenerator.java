@@ -20,8 +20,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Writes requests of any API and version from the protocol's own schemas, with small plausible values, and lies at one
- * chosen place: a length, a count, a number, a tag.
+ * Generates requests of any API and version from the protocol schemas, with small plausible values, and corrupts one selected length,
+ * count, number or tag.
  */
 final class RequestGenerator {
     private static final int NO_LIE = -1;

@@ -31,7 +31,7 @@ class StoreProxyTest {
         "GET, /b?list-type=2&prefix=data%2F&max-keys=1000, LIST, data",
         "GET, /b/?list-type=2&prefix=, LIST, other",
     })
-    void tellsRequestsApart(String method, String target, StoreRequest.Kind kind, String prefix) {
+    void distinguishesRequests(String method, String target, StoreRequest.Kind kind, String prefix) {
         byte[] body = target.endsWith("delete")
                 ? "<Delete><Object><Key>wal/1/2/3</Key></Object></Delete>".getBytes(StandardCharsets.UTF_8)
                 : new byte[0];
@@ -60,10 +60,10 @@ class StoreProxyTest {
                     BodyHandlers.ofString());
             assertThat(echo.body()).isEqualTo("hello");
             assertThat(System.nanoTime() - beganNanos).isGreaterThan(25_000_000);
-            HttpRequest ask =
+            HttpRequest request =
                     HttpRequest.newBuilder(URI.create(root + "/-/reset")).build();
-            assertThat(client.send(ask, BodyHandlers.ofString()).body()).startsWith("wal PUT 1 0 5 ");
-            assertThat(client.send(ask, BodyHandlers.ofString()).body()).isEmpty();
+            assertThat(client.send(request, BodyHandlers.ofString()).body()).startsWith("wal PUT 1 0 5 ");
+            assertThat(client.send(request, BodyHandlers.ofString()).body()).isEmpty();
         } finally {
             server.stop(0);
         }

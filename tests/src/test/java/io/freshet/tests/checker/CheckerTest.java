@@ -19,18 +19,18 @@ class CheckerTest {
     private static final String K = "t-0";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A history in the making. */
-    private static final class Told {
+    private static final class Reported {
         private final List<Operation> lines = new ArrayList<>();
 
-        Told add(int process, Type type, Function function, List<Step> steps, List<String> keys) {
+        Reported add(int process, Type type, Function function, List<Step> steps, List<String> keys) {
             lines.add(new Operation(lines.size(), lines.size() * 1000L, process, type, function, steps, keys, ""));
             return this;
         }
 
-        private Told both(int process, Type type, Function function, Step... steps) {
+        private Reported both(int process, Type type, Function function, Step... steps) {
             List<Step> invoked = new ArrayList<>();
             for (Step step : steps) {
                 if (step.isSend()) {
@@ -41,27 +41,27 @@ class CheckerTest {
             return add(process, type, function, List.of(steps), List.of());
         }
 
-        Told sent(int process, Step... steps) {
+        Reported sent(int process, Step... steps) {
             return both(process, Type.OK, Function.SEND, steps);
         }
 
-        Told maybeSent(int process, Step... steps) {
+        Reported maybeSent(int process, Step... steps) {
             return both(process, Type.INFO, Function.SEND, steps);
         }
 
-        Told refused(int process, Step... steps) {
+        Reported rejected(int process, Step... steps) {
             return both(process, Type.FAIL, Function.SEND, steps);
         }
 
-        Told polled(int process, Step... steps) {
+        Reported polled(int process, Step... steps) {
             return both(process, Type.OK, Function.POLL, steps);
         }
 
-        Told transaction(int process, Type type, Step... steps) {
+        Reported transaction(int process, Type type, Step... steps) {
             return both(process, type, Function.TXN, steps);
         }
 
-        Told assigned(int process, String... keys) {
+        Reported assigned(int process, String... keys) {
             return add(process, Type.OK, Function.ASSIGN, List.of(), List.of(keys));
         }
 
@@ -88,13 +88,14 @@ class CheckerTest {
         return Step.poll(K, offset, value);
     }
 
-    private static Told told() {
-        return new Told();
+    private static Reported reported() {
+        return new Reported();
     }
 
     /** Three values, sent by one process, read by two. */
-    private static Told good() {
-        return told().sent(1, send(0, 10), send(1, 11))
+    private static Reported good() {
+        return reported()
+                .sent(1, send(0, 10), send(1, 11))
                 .sent(1, send(2, 12))
                 .assigned(2, K)
                 .polled(2, poll(0, 10), poll(1, 11))
@@ -112,20 +113,21 @@ class CheckerTest {
 
     @Test
     void twoValuesAtOneOffset() {
-        Told history = told().sent(1, send(0, 10)).maybeSent(1, unknown(11)).polled(2, poll(0, 10));
+        Reported history =
+                reported().sent(1, send(0, 10)).maybeSent(1, unknown(11)).polled(2, poll(0, 10));
         assertThat(history.anomalies()).isEmpty();
         assertThat(history.polled(3, poll(0, 11)).anomalies()).containsExactly(INCONSISTENT_OFFSETS);
     }
 
     @Test
     void anAcknowledgementWithAnothersOffset() {
-        Told history = good().sent(4, send(0, 13)).polled(3, poll(3, 13));
+        Reported history = good().sent(4, send(0, 13)).polled(3, poll(3, 13));
         assertThat(history.anomalies()).contains(INCONSISTENT_OFFSETS);
     }
 
     @Test
     void aPollThatFailedMustNotShowOtherValuesEither() {
-        Told history = good().maybeSent(1, unknown(13));
+        Reported history = good().maybeSent(1, unknown(13));
         assertThat(history.both(4, Type.INFO, Function.POLL, poll(1, 13)).anomalies())
                 .contains(INCONSISTENT_OFFSETS);
     }
@@ -176,8 +178,8 @@ class CheckerTest {
 
     @Test
     void anAbortedRead() {
-        assertThat(good().refused(1, unknown(13)).anomalies()).isEmpty();
-        assertThat(good().refused(1, unknown(13)).polled(2, poll(3, 13)).anomalies())
+        assertThat(good().rejected(1, unknown(13)).anomalies()).isEmpty();
+        assertThat(good().rejected(1, unknown(13)).polled(2, poll(3, 13)).anomalies())
                 .containsExactly(ABORTED_READ);
         assertThat(good().transaction(1, Type.FAIL, send(3, 13))
                         .polled(2, poll(3, 13))
@@ -208,7 +210,7 @@ class CheckerTest {
 
     @Test
     void aTransactionOfWhichOnePartWasReadIsCommitted() {
-        Told torn = good().transaction(1, Type.INFO, send(3, 13), Step.send("t-1", 0, 14));
+        Reported torn = good().transaction(1, Type.INFO, send(3, 13), Step.send("t-1", 0, 14));
         assertThat(torn.anomalies()).isEmpty();
         assertThat(torn.polled(2, poll(3, 13)).anomalies()).containsExactly(TORN_TRANSACTION);
         assertThat(torn.polled(2, Step.poll("t-1", 0, 14)).anomalies()).isEmpty();
@@ -216,7 +218,7 @@ class CheckerTest {
 
     @Test
     void aCommitOfWhichNothingIsLeft() {
-        Told lost = good().transaction(1, Type.OK, send(3, 13), Step.send("t-1", 0, 14));
+        Reported lost = good().transaction(1, Type.OK, send(3, 13), Step.send("t-1", 0, 14));
         assertThat(lost.anomalies()).containsExactly(LOST_COMMIT);
         assertThat(lost.polled(2, poll(3, 13)).anomalies()).containsExactly(TORN_TRANSACTION);
         assertThat(lost.polled(2, Step.poll("t-1", 0, 14)).anomalies()).isEmpty();
@@ -224,7 +226,7 @@ class CheckerTest {
 
     @Test
     void aReaderThatPassesOnePartOfATransaction() {
-        Told history = good().transaction(1, Type.INFO, send(3, 13), Step.send("t-1", 0, 14))
+        Reported history = good().transaction(1, Type.INFO, send(3, 13), Step.send("t-1", 0, 14))
                 .sent(1, send(5, 15))
                 .polled(3, poll(3, 13), poll(5, 15), Step.poll("t-1", 0, 14));
         assertThat(history.anomalies()).isEmpty();
@@ -252,7 +254,7 @@ class CheckerTest {
 
     @Test
     void transactionsThatReadFromEachOther() {
-        Told circle = good().transaction(1, Type.OK, Step.poll("t-1", 0, 14), send(3, 13))
+        Reported circle = good().transaction(1, Type.OK, Step.poll("t-1", 0, 14), send(3, 13))
                 .transaction(4, Type.OK, poll(3, 13), Step.send("t-1", 0, 14));
         assertThat(circle.anomalies()).containsExactly(CIRCULAR_FLOW);
         assertThat(good().transaction(1, Type.OK, Step.poll("t-1", 0, 14), send(3, 13))
@@ -273,7 +275,7 @@ class CheckerTest {
     void whatAGroupConsumesInTransactions() {
         Step out = Step.send("t-1", 0, 20);
         Step next = Step.send("t-1", 2, 21);
-        Told once = good().transaction(4, Type.OK, poll(0, 10), poll(1, 11), out)
+        Reported once = good().transaction(4, Type.OK, poll(0, 10), poll(1, 11), out)
                 .transaction(5, Type.OK, poll(2, 12), next)
                 .polled(2, Step.poll("t-1", 0, 20), Step.poll("t-1", 2, 21));
         assertThat(once.anomalies()).isEmpty();
@@ -312,7 +314,8 @@ class CheckerTest {
                         .polled(4, poll(2, 12))
                         .anomalies())
                 .containsExactly(POLL_SKIP);
-        assertThat(told().sent(1, send(0, 10), send(2, 12))
+        assertThat(reported()
+                        .sent(1, send(0, 10), send(2, 12))
                         .polled(4, poll(0, 10))
                         .polled(4, poll(2, 12))
                         .anomalies())
@@ -357,22 +360,26 @@ class CheckerTest {
 
     @Test
     void sendsInTheWrongOrder() {
-        assertThat(told().sent(1, send(1, 10), send(0, 11))
+        assertThat(reported()
+                        .sent(1, send(1, 10), send(0, 11))
                         .polled(2, poll(0, 11), poll(1, 10))
                         .anomalies())
                 .containsExactly(INT_NONMONOTONIC_SEND);
-        assertThat(told().sent(1, send(1, 10))
+        assertThat(reported()
+                        .sent(1, send(1, 10))
                         .sent(1, send(0, 11))
                         .polled(2, poll(0, 11), poll(1, 10))
                         .anomalies())
                 .containsExactly(NONMONOTONIC_SEND);
-        assertThat(told().sent(1, send(1, 10))
+        assertThat(reported()
+                        .sent(1, send(1, 10))
                         .sent(2, send(0, 11))
                         .polled(2, poll(0, 11), poll(1, 10))
                         .anomalies())
                 .as("two processes")
                 .isEmpty();
-        assertThat(told().sent(1, send(1, 10))
+        assertThat(reported()
+                        .sent(1, send(1, 10))
                         .sent(1, Step.send("t-1", 0, 11))
                         .polled(2, Step.poll("t-1", 0, 11), poll(1, 10))
                         .anomalies())
@@ -382,7 +389,7 @@ class CheckerTest {
 
     @Test
     void aFileHoldsWhatWasWritten() throws Exception {
-        Path file = folder.resolve("history.jsonl");
+        Path file = directory.resolve("history.jsonl");
         try (HistoryWriter writer = HistoryWriter.create(file)) {
             writer.add(1, Type.INVOKE, Function.SEND, List.of(unknown(10)));
             writer.add(1, Type.OK, Function.SEND, List.of(send(0, 10)));
@@ -402,7 +409,7 @@ class CheckerTest {
     @Test
     void manyValuesTakeSeconds() {
         long began = System.nanoTime();
-        Told history = told();
+        Reported history = reported();
         int batch = 100;
         for (int first = 0; first < 400_000; first += batch) {
             Step[] sends = new Step[batch];

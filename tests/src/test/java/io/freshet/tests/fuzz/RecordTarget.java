@@ -12,7 +12,7 @@ import io.freshet.tables.engine.catalog.NewTable;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.formats.TypeMapping;
@@ -82,7 +82,7 @@ final class RecordTarget implements FuzzTarget {
                 decoders,
                 settings.rows().envelope() == Envelope.debezium);
         boolean isValid = true;
-        for (Converted converted : converter.convert(records)) {
+        for (ConvertedRecord converted : converter.convert(records)) {
             if (UNEXPECTED.matcher(converted.reason()).find()) {
                 throw new AssertionError(converted.reason());
             }

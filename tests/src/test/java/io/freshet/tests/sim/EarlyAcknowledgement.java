@@ -41,11 +41,11 @@ final class EarlyAcknowledgement extends Sabotage {
         }
     }
 
-    /** Is told once that it is durable. */
+    /** An entry that is notified of its durability only once. */
     private static final class Once implements WalEntry {
         private final WalEntry real;
         private final WriteAheadLog lane;
-        private boolean isTold;
+        private boolean isReported;
 
         Once(WalEntry real, WriteAheadLog lane) {
             this.real = real;
@@ -60,16 +60,16 @@ final class EarlyAcknowledgement extends Sabotage {
 
         @Override
         public void onDurable(long lsn) {
-            if (!isTold) {
-                isTold = true;
+            if (!isReported) {
+                isReported = true;
                 real.onDurable(lsn);
             }
         }
 
         @Override
         public void onFailed(FreshetException cause) {
-            if (!isTold) {
-                isTold = true;
+            if (!isReported) {
+                isReported = true;
                 real.onFailed(cause);
             }
         }

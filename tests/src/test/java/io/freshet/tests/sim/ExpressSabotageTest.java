@@ -152,7 +152,7 @@ class ExpressSabotageTest {
     }
 
     @Test
-    void findsThatNoCopyIsMade() {
+    void findsThatNoCopyIsCreated() {
         requireFound("no copy", "Invariant 5", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {

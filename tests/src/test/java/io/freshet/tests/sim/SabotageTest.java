@@ -11,8 +11,8 @@ import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
+import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.PieceSource;
 import io.freshet.tests.Slow;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
@@ -69,8 +69,8 @@ class SabotageTest {
                 return (ObjectStore) Proxy.newProxyInstance(
                         ObjectStore.class.getClassLoader(),
                         new Class<?>[] {ObjectStore.class},
-                        (proxy, method, arguments) -> method.getName().equals("putPieces")
-                                ? PieceSource.collect((PieceSource) arguments[1])
+                        (proxy, method, arguments) -> method.getName().equals("putChunks")
+                                ? ChunkSource.collect((ChunkSource) arguments[1])
                                         .thenAccept(body -> real.put((String) arguments[0], body))
                                 : method.invoke(real, arguments));
             }
@@ -114,7 +114,7 @@ class SabotageTest {
                 .versioned());
     }
 
-    /** The quorum's commands, of which {@code name} does what {@code records} says without a look at the state. */
+    /** A controller whose command {@code name} applies {@code records} without checking the state. */
     private static ClusterController tampered(
             SimQuorum quorum, String name, Function<Object, List<ApiMessageAndVersion>> records) {
         return (ClusterController) Proxy.newProxyInstance(
@@ -191,9 +191,9 @@ class SabotageTest {
         ByteBuffer copy = ByteBuffer.allocate(view.remaining());
         copy.put(view).flip();
         copy.put(copy.limit() - 1, (byte) (copy.get(copy.limit() - 1) ^ 4));
-        List<io.freshet.common.buffer.SharedBytes> pieces = new java.util.ArrayList<>(read.batches());
-        pieces.set(0, io.freshet.common.buffer.SharedBytes.unpooled(copy));
+        List<io.freshet.common.buffer.SharedBytes> chunks = new java.util.ArrayList<>(read.batches());
+        chunks.set(0, io.freshet.common.buffer.SharedBytes.unpooled(copy));
         read.batches().get(0).release();
-        return new io.freshet.storage.StreamLog.StreamRead(pieces, read.startOffset(), read.endOffset());
+        return new io.freshet.storage.StreamLog.StreamRead(chunks, read.startOffset(), read.endOffset());
     }
 }

@@ -39,7 +39,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void aLateAnswerOfAnEarlierProbeDoesNotEndAnOutage() {
+    void aLateResponseOfAnEarlierProbeDoesNotEndAnOutage() {
         Probe early = availability.sent(0);
         bad(0);
         availability.acknowledged(early);

@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The block lane: a ring on a {@link BlockDevice} behind one thread, {@code freshet-wal-block} (or none, see {@link #openStepwise}). While a group is being
- * written the next one fills in the queue, so the busier the lane, the larger its groups; a lone append costs one device
+ * The block WAL: a ring on a {@link BlockDevice} behind one thread, {@code freshet-wal-block} (or none, see {@link #openStepwise}). While a
+ * group is being written the next one fills in the queue, so the busier the lane, the larger its groups; a lone append costs one device
  * write. An idle lane sleeps until it is woken.
  *
- * <p>On the device: two superblocks ({@link Superblock}), then a ring of groups ({@link GroupHeader}) of records
- * ({@link RecordHeader}). The LSN of a record is where its header lies in the endless log the ring is a window of. How
- * opening finds the end of the log, and when it refuses, stands at {@link RingRecovery}.
+ * <p>On the device: two superblocks ({@link Superblock}), then a ring of groups ({@link GroupHeader}) of records ({@link RecordHeader}).
+ * The LSN of a record is the position of its header in the unbounded log of which the ring is a window. {@link RingRecovery} describes how
+ * opening finds the end of the log and when it fails.
  *
- * <p>A device error stops the lane for good: a write or flush that failed is never tried again, since what it left on the
- * device is unknown. All waiting and later entries fail; {@link #failure()} says why. When everything that was acknowledged is kept
- * elsewhere, {@link #openAnew} makes an empty log of it again.
+ * <p>A device error stops the lane permanently: a failed write or flush is never retried, since what it left on the device is unknown. All
+ * waiting and later entries fail; {@link #failure()} returns the cause. Once all acknowledged records are stored elsewhere, {@link #reopen}
+ * restarts it with an empty log.
  */
 public final class BlockWal implements WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(BlockWal.class);
@@ -52,7 +52,7 @@ public final class BlockWal implements WriteAheadLog {
     private final long capacityBytes;
     private final long maxPayloadBytes;
     private final RingLane lane;
-    private final LaneDrive drive;
+    private final LaneDriver drive;
     private volatile boolean isClosing;
     private volatile boolean hasEnded;
     private volatile @Nullable FreshetException failure;
@@ -63,7 +63,7 @@ public final class BlockWal implements WriteAheadLog {
             SuperblockStore superblocks,
             RecoveredRing ring,
             Services services,
-            LaneDrive drive) {
+            LaneDriver drive) {
         Superblock superblock = superblocks.current();
         RingGeometry geometry = new RingGeometry(superblock.ringSizeBytes());
         this.device = device;
@@ -121,7 +121,7 @@ public final class BlockWal implements WriteAheadLog {
             BlockDevice ownedDevice,
             RecoveryVisitor visitor,
             Services services,
-            LaneDrive drive) {
+            LaneDriver drive) {
         boolean isOpen = false;
         try {
             SuperblockStore superblocks = SuperblockStore.open(ownedDevice, config, services.randomness());
@@ -142,16 +142,15 @@ public final class BlockWal implements WriteAheadLog {
     }
 
     /**
-     * Starts a lane on the device of one that failed, with an empty log: nothing that was written before is read or trusted
-     * (after a failed flush nobody knows what the device holds), and no later recovery finds any of it. The caller must know
-     * that everything acknowledged is kept elsewhere. LSNs go on behind all that the failed lane may have used.
+     * Starts an empty WAL on the device of a failed one. Earlier data is neither read nor trusted, because the device's contents are
+     * unknown after a failed flush, and no later recovery finds it. The caller must ensure that all acknowledged records are stored
+     * elsewhere. LSNs continue after any that the failed WAL may have used.
      *
      * @param failed closed, with a {@link #failure()}
      * @param ownedDevice the same device opened again; closed with the lane, and when opening fails
      * @throws FreshetException UNAVAILABLE if the device still fails, INVALID if it holds another WAL
      */
-    public static BlockWal openAnew(
-            BlockWalConfig config, BlockDevice ownedDevice, BlockWal failed, Services services) {
+    public static BlockWal reopen(BlockWalConfig config, BlockDevice ownedDevice, BlockWal failed, Services services) {
         boolean isOpen = false;
         try {
             long startLsn = RingGeometry.alignUp(failed.endLsn()) + failed.capacityBytes + 2L * config.maxGroupBytes();
@@ -260,10 +259,7 @@ public final class BlockWal implements WriteAheadLog {
         return lane.startLsn();
     }
 
-    /**
-     * {@inheritDoc} A multiple of 4096. It moves after the callbacks of the records before it, so all of those have been
-     * told when a caller sees it.
-     */
+    /** {@inheritDoc} A multiple of 4096. It advances only after the callbacks of all earlier records have run. */
     @Override
     public long endLsn() {
         return lane.endLsn();
@@ -317,13 +313,13 @@ public final class BlockWal implements WriteAheadLog {
     }
 
     /** What the lane's drive turns round; called by one thread at a time. */
-    private final class Cycle implements LaneDrive.Cycle {
+    private final class Cycle implements LaneDriver.Cycle {
         @Override
-        public LaneDrive.Next round() {
+        public LaneDriver.Next round() {
             boolean mayEnd = isClosing;
             try {
                 if (failure == null && lane.runOnce()) {
-                    return LaneDrive.Next.AGAIN;
+                    return LaneDriver.Next.AGAIN;
                 }
                 if (failure == null && mayEnd) {
                     lane.markClean();
@@ -340,12 +336,12 @@ public final class BlockWal implements WriteAheadLog {
             FreshetException cause = failure;
             if (mayEnd) {
                 end();
-                return LaneDrive.Next.END;
+                return LaneDriver.Next.END;
             }
             if (cause != null) {
                 lane.fail(cause);
             }
-            return LaneDrive.Next.REST;
+            return LaneDriver.Next.REST;
         }
 
         @Override
@@ -377,7 +373,7 @@ public final class BlockWal implements WriteAheadLog {
         }
     }
 
-    /** The lane's thread is gone, or just going: whoever holds the lock consumes the queues in its place. */
+    /** The lane's thread has exited or is exiting, so the thread that holds the lock drains the queues instead. */
     private void failRemaining() {
         synchronized (trims) {
             FreshetException cause = failure;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the block WAL that a start finds with the one that the quorum knows, before anything is written. A pure function: the
- * same for brokers and simulations. The order of a start is {@link BlockWalDevice#inspect}, {@link #judge}, {@link BlockWalDevice#claim} or {@link
+ * same for brokers and simulations. The order of a start is {@link BlockWalDevice#inspect}, {@link #evaluate}, {@link BlockWalDevice#claim} or {@link
  * BlockWalDevice#format}, the registration with the mark that this gives, {@link BlockWal#open}.
  */
 public final class BlockWalCheck {
@@ -28,7 +28,7 @@ public final class BlockWalCheck {
      *
      * @param mark the WAL that its last start used; null if none is known
      * @param mayHoldRecords whether that WAL may hold records that no object holds
-     * @param word by which operators give that WAL up
+     * @param word the confirmation token with which an operator discards that WAL
      */
     public record Known(@Nullable BlockWalMark mark, boolean mayHoldRecords, String word, Past past) {
         /** Nothing was kept, as before levels of the metadata: what is found is taken. */
@@ -38,18 +38,21 @@ public final class BlockWalCheck {
     /** Who starts. */
     public record Owner(int brokerId, String clusterId) {}
 
-    /** @param givenUp words of the WALs that the operator gives up: {@link Known#word()}, or {@link BlockWalMark#word()} of the one found */
-    public static BlockWalVerdict judge(Owner owner, Known known, FoundBlockWal found, Set<String> givenUp) {
-        boolean isMissed = known.mayHoldRecords && !givenUp.contains(known.word);
+    /**
+     * @param discarded confirmation tokens of the WALs that the operator discards: {@link Known#word()}, or {@link BlockWalMark#word()} of
+     *     the one found
+     */
+    public static BlockWalVerdict evaluate(Owner owner, Known known, FoundBlockWal found, Set<String> discarded) {
+        boolean isMissed = known.mayHoldRecords && !discarded.contains(known.word);
         BlockWalMark mark = found.mark();
         if (mark == null) {
             return isMissed ? BlockWalVerdict.MISSING : BlockWalVerdict.FORMAT;
         }
         BlockWalMark last = known.mark;
         if (last != null && last.walId().equals(mark.walId()) && found.brokerId() == owner.brokerId) {
-            return judgeOwn(last, found, mark, isMissed, givenUp);
+            return evaluateOwn(last, found, mark, isMissed, discarded);
         }
-        boolean mayFormat = !isMissed && givenUp.contains(mark.word());
+        boolean mayFormat = !isMissed && discarded.contains(mark.word());
         if (isForeign(owner, known, found, mark)) {
             return mayFormat ? BlockWalVerdict.FORMAT : BlockWalVerdict.FOREIGN;
         }
@@ -62,14 +65,14 @@ public final class BlockWalCheck {
         return mayFormat ? BlockWalVerdict.FORMAT : BlockWalVerdict.OTHER;
     }
 
-    private static BlockWalVerdict judgeOwn(
-            BlockWalMark known, FoundBlockWal found, BlockWalMark mark, boolean isMissed, Set<String> givenUp) {
+    private static BlockWalVerdict evaluateOwn(
+            BlockWalMark known, FoundBlockWal found, BlockWalMark mark, boolean isMissed, Set<String> discarded) {
         if (mark.generation() >= known.generation() && !found.isBehind()) {
             return BlockWalVerdict.CONTINUE;
         }
         if (known.isEmpty()) {
-            // What it holds was uploaded or given up since: nothing of it may come back.
-            return givenUp.contains(mark.word()) ? BlockWalVerdict.FORMAT : BlockWalVerdict.OLDER;
+            // Its records have since been uploaded or discarded and must not reappear.
+            return discarded.contains(mark.word()) ? BlockWalVerdict.FORMAT : BlockWalVerdict.OLDER;
         }
         return isMissed ? BlockWalVerdict.OLDER : BlockWalVerdict.CONTINUE;
     }

@@ -51,10 +51,10 @@ public final class BlockWalDevice {
     }
 
     /**
-     * Goes on with the WAL that the device holds: raises its generation, durably.
+     * Continues the WAL on the device and durably increases its generation.
      *
-     * @param aboveGeneration of the last start that the quorum knows, or any lower number
-     * @return what the registration must tell
+     * @param aboveGeneration the generation of the last start known to the quorum, or any lower number
+     * @return the mark to report in the registration
      */
     public static BlockWalMark claim(BlockDevice device, Owner owner, long aboveGeneration) {
         try {
@@ -70,7 +70,7 @@ public final class BlockWalDevice {
         }
     }
 
-    /** Makes a new, empty WAL of a blank device, or of one whose WAL was given up. Returns what the registration must tell. */
+    /** Creates an empty WAL on a device that is blank or whose WAL was discarded. Returns the mark to report in the registration. */
     public static BlockWalMark format(BlockDevice device, Owner owner, Randomness randomness) {
         try {
             Superblock found = SuperblockStore.read(device);

@@ -5,7 +5,7 @@ package io.freshet.wal.block;
 public enum BlockWalVerdict {
     /** It is the WAL that the broker used last: go on with it. */
     CONTINUE,
-    /** Nothing is there, and nothing is missed; or what is there was given up: a new WAL may be made. */
+    /** A new WAL may be created: either the device is blank and no records are missing, or its WAL was discarded. */
     FORMAT,
     /** Nothing is there, but the last WAL may hold records that no object holds. */
     MISSING,
@@ -17,7 +17,7 @@ public enum BlockWalVerdict {
     FOREIGN;
 
     /** Whether the broker must not start. */
-    public boolean isRefusal() {
+    public boolean isRejection() {
         return this != CONTINUE && this != FORMAT;
     }
 }

@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file, or a raw device by its path. Opened with O_DIRECT and O_DSYNC where that works, otherwise written through the
- * page cache with fdatasync after each write. Holds an exclusive lock on the file, which the operating system drops when
- * the process ends however it ends. A file is filled with real zeros up to its size when it is made, so that writes never
- * allocate and never meet a full file system; this took 0.3 s for 512 MiB where it was measured.
+ * A file, or a raw device by its path. Opened with O_DIRECT and O_DSYNC where that works, otherwise written through the page cache with
+ * fdatasync after each write. Holds an exclusive lock on the file, which the operating system drops when the process ends however it ends.
+ * A file is filled with real zeros up to its size when it is created, so that writes never allocate and never meet a full file system; this
+ * took 0.3 s for 512 MiB where it was measured.
  *
- * <p>Opening the same file twice in one process is refused too, but drops the lock towards other processes (POSIX locks go
- * with the first descriptor closed): it is a wiring mistake.
+ * <p>Opening the same file twice in one process is also rejected, but releases the lock against other processes (POSIX locks are released
+ * when the first descriptor is closed): it is a wiring mistake.
  *
  * <p>Used by one thread at a time.
  */
@@ -92,8 +92,8 @@ public final class FileBlockDevice implements BlockDevice {
     }
 
     /**
-     * Opens a file or device that was open in this process before, and takes its lock. Makes nothing and extends nothing: where
-     * it is gone, say because its volume is, another file in its place would hide the real one's return.
+     * Reopens and locks a file or device that this process had open before. Never creates or extends it: if it is missing, for example
+     * because its volume is, a new file would hide the return of the original.
      *
      * @throws FreshetException UNAVAILABLE if it is gone, cannot be opened, or another process has it open
      */

@@ -2,8 +2,8 @@
 package io.freshet.wal.block;
 
 /**
- * Group boundaries in the live part of the log, so that a trim can tell up to where space is free. Keeps at most about
- * {@value #MAX_STARTS} of them by leaving out those closer together than that share of the ring. Single writer: the lane.
+ * Group boundaries in the live part of the log, so that a trim can determine where the free space ends. Keeps at most about
+ * {@value #MAX_STARTS} of them by omitting those closer together than that share of the ring. Single writer: the lane.
  */
 final class GroupStarts {
     private static final int MAX_STARTS = 1 << 16;

@@ -11,9 +11,9 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Writes groups: copies each payload once into an aligned staging buffer and writes that, with one device write for a
- * group that fits the buffer (two where the ring wraps). A larger group, which is always one large record, goes through
- * the buffer piece by piece. Used by the lane's thread only.
+ * Writes groups: copies each payload once into an aligned staging buffer and writes that, with one device write for a group that fits the
+ * buffer (two where the ring wraps). A larger group, which is always one large record, goes through the buffer in chunks. Used by the
+ * lane's thread only.
  */
 final class GroupWriter {
     private final BlockDevice device;
@@ -38,8 +38,8 @@ final class GroupWriter {
     }
 
     /**
-     * Makes {@code entries} durable as one group at {@code lsn} that takes {@code lengthBytes}; {@code recordLsns} receives
-     * where each record lies.
+     * Makes {@code entries} durable as one group at {@code lsn} that takes {@code lengthBytes}; {@code recordLsns} receives the LSN of each
+     * record.
      *
      * @return LSN after the last record
      */
@@ -89,8 +89,8 @@ final class GroupWriter {
     private void stage(ByteBuffer source) throws IOException {
         int limit = source.limit();
         while (source.position() < limit) {
-            int piece = Math.min(limit - source.position(), staging.remaining());
-            staging.put(source.limit(source.position() + piece));
+            int chunk = Math.min(limit - source.position(), staging.remaining());
+            staging.put(source.limit(source.position() + chunk));
             source.limit(limit);
             if (!staging.hasRemaining()) {
                 flush();
@@ -111,11 +111,11 @@ final class GroupWriter {
         staging.flip();
         int length = staging.limit();
         while (staging.position() < length) {
-            int piece = (int) Math.min(length - staging.position(), geometry.bytesToRingEnd(stagedLsn));
-            staging.limit(staging.position() + piece);
+            int chunk = (int) Math.min(length - staging.position(), geometry.bytesToRingEnd(stagedLsn));
+            staging.limit(staging.position() + chunk);
             device.write(geometry.position(stagedLsn), staging.slice());
             staging.position(staging.limit()).limit(length);
-            stagedLsn += piece;
+            stagedLsn += chunk;
         }
         staging.clear();
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** No thread: each round is a task of an executor that runs one task at a time. */
-final class LaneSteps implements LaneDrive {
+final class LaneSteps implements LaneDriver {
     private final Executor executor;
     private @Nullable Cycle cycle;
     private boolean isScheduled;

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A thread of its own, which parks to rest. */
-final class LaneThread implements LaneDrive {
+final class LaneThread implements LaneDriver {
     private final String name;
     private volatile @Nullable Thread thread;
 

@@ -4,8 +4,8 @@ package io.freshet.wal.block;
 import java.nio.ByteBuffer;
 
 /**
- * Where an LSN lies on the device: two superblocks of 4096 bytes, then the ring. An LSN is a position in an endless log;
- * its place in the ring is the remainder by the ring's size.
+ * Maps LSNs to positions on the device, which holds two superblocks of 4096 bytes followed by the ring. An LSN is a position in an
+ * unbounded log; its position in the ring is the LSN modulo the ring size.
  */
 record RingGeometry(long ringSizeBytes) {
     static final int BLOCK_BYTES = 4096;

@@ -157,7 +157,7 @@ final class RingLane {
         return payloadBytes;
     }
 
-    /** Takes new trim requests; writes the new start when that disturbs nobody, pays off, or is waited for. */
+    /** Accepts new trim requests. Writes the new start if the write delays nothing, is worthwhile, or is being waited for. */
     private boolean applyTrims(boolean isIdle) throws IOException {
         TrimRequest request;
         while ((request = trims.poll()) != null) {

@@ -40,11 +40,11 @@ final class RingReader {
         window.clear();
         long lsn = startLsn;
         while (window.hasRemaining()) {
-            int piece = (int) Math.min(window.remaining(), geometry.bytesToRingEnd(lsn));
-            ByteBuffer target = window.slice(window.position(), piece);
+            int chunk = (int) Math.min(window.remaining(), geometry.bytesToRingEnd(lsn));
+            ByteBuffer target = window.slice(window.position(), chunk);
             device.read(geometry.position(lsn), target);
-            window.position(window.position() + piece);
-            lsn += piece;
+            window.position(window.position() + chunk);
+            lsn += chunk;
         }
         window.clear();
         windowLsn = startLsn;

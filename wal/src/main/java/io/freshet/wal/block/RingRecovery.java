@@ -12,14 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Walks the groups from the superblock's first group LSN and hands each record to the visitor, until something does not
- * verify. Only one group is ever in flight, so what does not verify is a torn tail exactly if no group follows it: then
- * the log ends after the last whole record. If a group follows, or the log is known to reach further, acknowledged
- * records were damaged, and recovery refuses rather than skip them.
+ * Walks the groups from the superblock's first group LSN and hands each record to the visitor, until verification fails. Only one group is
+ * ever in flight, so invalid data is a torn tail if and only if no group follows it: then the log ends after the last whole record. If a
+ * group follows, or the log is known to reach further, acknowledged records were damaged, and recovery fails instead of skipping them.
  *
- * <p>A group of which only the first records verify is cut there. The next opening writes on at the following multiple of
- * 4096, inside the cut group's length; its first group carries a higher generation and, as previous end, the place of the
- * cut, by which later recoveries tell a cut from damage. Used by the opener's thread.
+ * <p>A group of which only the first records verify is truncated after them. When the WAL is next opened, writing resumes at the following
+ * multiple of 4096, within the truncated group's length. The first new group has a higher generation and stores the truncation point as its
+ * previous end, which lets later recoveries distinguish truncation from damage. Used by the opener's thread.
  */
 final class RingRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(RingRecovery.class);
@@ -158,7 +157,7 @@ final class RingRecovery {
         return writerTag;
     }
 
-    /** Refuses unless the log may really end at {@link #nextGroupLsn}. */
+    /** Fails unless {@link #nextGroupLsn} can be the actual end of the log. */
     private void requireTail() throws IOException {
         if (nextGroupLsn < superblock.durableLsn()) {
             throw corrupt(nextGroupLsn, "the log is known to reach LSN " + superblock.durableLsn());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What must be known before the ring can be read. Two copies, at 0 and 4096; the valid one with the higher sequence
- * number counts. Big endian; all fields lie in the first 512 bytes, the rest is zero.
+ * number counts. Big endian; all fields are in the first 512 bytes, the rest is zero.
  *
  * <pre>
  *  at size

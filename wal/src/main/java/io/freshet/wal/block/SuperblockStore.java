@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the two superblocks. Every change goes to one slot and, when that is durable, to the other, and is in
- * force only then: whichever single slot is torn or damaged later, the other one still tells the truth. Used by one
- * thread at a time: the opener's, then the lane's.
+ * Reads and writes the two superblocks. Every change goes to one slot and, when that is durable, to the other, and takes effect only then.
+ * If either slot is later torn or damaged, the other is still correct. Used by one thread at a time: the opener's, then the lane's.
  */
 final class SuperblockStore {
     private static final Logger LOG = LoggerFactory.getLogger(SuperblockStore.class);

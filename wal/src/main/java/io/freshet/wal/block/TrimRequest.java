@@ -3,5 +3,5 @@ package io.freshet.wal.block;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A caller's wish that everything below {@code lsn} be dropped; {@code done} completes when that is durable. */
+/** A request to drop everything below {@code lsn}; {@code done} completes when the trim is durable. */
 record TrimRequest(long lsn, CompletableFuture<Void> done) {}

@@ -4,10 +4,10 @@ package io.freshet.wal.s3;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long a batch waits for company. Puts are paid from a bucket of tokens that fills with {@code putsPerSecond} up to
- * {@code putBurst}: while there are tokens, an idle lane writes at once, and a busy one waits only as long as the latency target
- * leaves time beside the put itself; when they are used up, batches wait for the next token, but never beyond the greatest age.
- * Full batches do not wait. Pure: time is an argument. Used by the lane only.
+ * Decides how long a batch waits for more entries. Puts are limited by a token bucket that refills at {@code putsPerSecond} up to
+ * {@code putBurst}. While tokens are available, an idle lane writes immediately, and a busy one waits at most for the latency target minus
+ * the put latency. Otherwise, batches wait for the next token, but never beyond the maximum age. Full batches do not wait. Pure: time is an
+ * argument. Used by the lane only.
  */
 final class BatchPacer {
     private final S3WalConfig.Batching batching;
@@ -23,8 +23,8 @@ final class BatchPacer {
     /**
      * Nanoseconds until a batch that was begun at {@code openedNs} should be written; 0: now.
      *
-     * @param isFull whether it has its bytes
-     * @param isFlightEmpty whether no slot is on its way
+     * @param isFull whether the batch has reached its size limit
+     * @param isFlightEmpty whether no slot is in flight
      * @param putNs how long a put usually takes
      */
     long delayNs(long nowNs, long openedNs, boolean isFull, boolean isFlightEmpty, long putNs) {
@@ -34,12 +34,12 @@ final class BatchPacer {
         }
         long untilTokenNs = tokens >= 1 ? 0 : (long) Math.ceil((1 - tokens) * 1e9 / batching.putsPerSecond());
         long ageNs = nowNs - openedNs;
-        long untilAgeNs = isFlightEmpty ? 0 : companyNs(putNs) - ageNs;
+        long untilAgeNs = isFlightEmpty ? 0 : lingerNs(putNs) - ageNs;
         long untilMaxAgeNs = TimeUnit.MILLISECONDS.toNanos(batching.maxAgeMs()) - ageNs;
         return Math.max(0, Math.min(untilMaxAgeNs, Math.max(untilTokenNs, untilAgeNs)));
     }
 
-    /** A batch was closed: pays for its put. What bytes or the greatest age forced beyond the budget is not owed. */
+    /** Charges the put of a closed batch. A put that the size or age limit forced beyond the budget incurs no debt. */
     void closed(long nowNs) {
         fill(nowNs);
         tokens = Math.max(0, tokens - 1);
@@ -49,11 +49,11 @@ final class BatchPacer {
         return tokens;
     }
 
-    private long companyNs(long putNs) {
+    private long lingerNs(long putNs) {
         long wanted = TimeUnit.MILLISECONDS.toNanos(batching.latencyTargetMs()) - putNs;
-        long least = TimeUnit.MILLISECONDS.toNanos(batching.minAgeMs());
-        long most = TimeUnit.MILLISECONDS.toNanos(batching.maxAgeMs());
-        return Math.max(least, Math.min(most, wanted));
+        long min = TimeUnit.MILLISECONDS.toNanos(batching.minAgeMs());
+        long max = TimeUnit.MILLISECONDS.toNanos(batching.maxAgeMs());
+        return Math.max(min, Math.min(max, wanted));
     }
 
     private void fill(long nowNs) {

@@ -142,11 +142,11 @@ final class ExpressEnd {
             });
             slots.stores()
                     .forEach(store ->
-                            store.fence(name).whenComplete((isFenced, error) -> answered(store, isFenced, error)));
+                            store.fence(name).whenComplete((isFenced, error) -> onResponse(store, isFenced, error)));
             return result.whenComplete((isEnd, error) -> deadline.cancel());
         }
 
-        private void answered(SlotPlace store, Boolean isFenced, @Nullable Throwable error) {
+        private void onResponse(SlotPlace store, Boolean isFenced, @Nullable Throwable error) {
             if (error != null) {
                 if (WalPlacement.EXPRESS_STORES - ++failures < WalPlacement.EXPRESS_QUORUM) {
                     result.completeExceptionally(tooFewStores());

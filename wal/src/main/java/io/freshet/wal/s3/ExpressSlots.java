@@ -111,7 +111,7 @@ final class ExpressSlots implements SlotSource {
      */
     CompletableFuture<SlotPlace.Copy> fetch(long slot) {
         Fetch fetch = new Fetch(slot);
-        fetch.askNext();
+        fetch.queryNext();
         return fetch.result;
     }
 
@@ -131,7 +131,7 @@ final class ExpressSlots implements SlotSource {
             this.waiting = new ArrayDeque<>(order);
         }
 
-        void askNext() {
+        void queryNext() {
             if (result.isDone()) {
                 return;
             }
@@ -145,7 +145,7 @@ final class ExpressSlots implements SlotSource {
             running++;
             Scheduler.Cancellable slow = retries.after(SLOW_READ_MS + sizeOf(slot) / SLOW_BYTES_PER_MS, () -> {
                 place.markSlow();
-                askNext();
+                queryNext();
             });
             place.read(slot).whenComplete((copy, error) -> {
                 running--;
@@ -155,7 +155,7 @@ final class ExpressSlots implements SlotSource {
                     return;
                 }
                 mayExist |= error != null && !SlotPlace.isFinal(FreshetException.of(error));
-                askNext();
+                queryNext();
             });
         }
     }

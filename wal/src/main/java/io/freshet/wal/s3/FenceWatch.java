@@ -5,11 +5,10 @@ import io.freshet.common.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows how long ago it was last proved that no fence had been laid. A slot of ours that the store took proves it for the time
- * its put began; so does an answer of the quorum, for the time it was asked. Fences are kept for
- * {@link S3WalConfig#fenceWatchedMs} at least: a process that slept through that time could find the fence gone, and must ask
- * the quorum before it acknowledges again. Both clocks are consulted, since the monotonic one may stand still while a machine
- * sleeps. Used by the lane only.
+ * Tracks the time since the last proof that the WAL was not fenced. A successful slot put is proof as of the start of the put, and a quorum
+ * response as of the time of the request. Fences are retained for at least {@link S3WalConfig#fenceWatchedMs}. A process that was suspended
+ * for that long could miss the fence, so it must query the quorum before it acknowledges again. Both clocks are checked, because the
+ * monotonic clock may stop while a machine sleeps. Used by the lane only.
  */
 final class FenceWatch {
     private final Clock clock;

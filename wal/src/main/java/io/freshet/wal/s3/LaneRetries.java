@@ -45,7 +45,7 @@ final class LaneRetries {
     /** The first success of {@code call}, or its last error after {@code maxTries}; only passing troubles are tried again. */
     <T> CompletableFuture<T> repeat(int maxTries, Supplier<CompletableFuture<T>> call) {
         return RetryLoop.run(call, tasks::execute, (error, failures, retry) -> {
-            if (!isPassing(error.kind()) || failures >= maxTries) {
+            if (!isTransient(error.kind()) || failures >= maxTries) {
                 throw error;
             }
             later(failures, retry);
@@ -57,7 +57,7 @@ final class LaneRetries {
         return RetryLoop.run(call, tasks::execute, (error, failures, retry) -> {
             if (error.kind() == ErrorKind.CORRUPT && failures < READS_OF_DAMAGED_OBJECT) {
                 retry.run();
-            } else if (isPassing(error.kind()) && failures < maxTries) {
+            } else if (isTransient(error.kind()) && failures < maxTries) {
                 later(failures, retry);
             } else {
                 throw error;
@@ -65,7 +65,7 @@ final class LaneRetries {
         });
     }
 
-    static boolean isPassing(ErrorKind kind) {
+    static boolean isTransient(ErrorKind kind) {
         return kind.isRetriable() || kind == ErrorKind.INDETERMINATE;
     }
 }

@@ -43,7 +43,7 @@ final class LateFences {
         this.retries = retries;
     }
 
-    void look(List<WalState> wals, long nowNs) {
+    void check(List<WalState> wals, long nowNs) {
         Set<Fence> needed = new LinkedHashSet<>();
         for (WalState wal : wals) {
             if (wal.isExpress() && wal.isSealed()) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 final class PutLatency {
     private static final int WINDOW = 128;
-    private static final int LEAST_SAMPLES = 16;
+    private static final int MIN_SAMPLES = 16;
     private static final double CREDIT_PER_PUT = 0.05;
     private static final double MAX_CREDIT = 4;
 
@@ -23,7 +23,7 @@ final class PutLatency {
         samplesNs[(int) (count++ % WINDOW)] = tookNs;
         hedgeCredit = Math.min(MAX_CREDIT, hedgeCredit + CREDIT_PER_PUT);
         int size = (int) Math.min(count, WINDOW);
-        if (count <= LEAST_SAMPLES || count % 8 == 0) {
+        if (count <= MIN_SAMPLES || count % 8 == 0) {
             long[] sorted = Arrays.copyOf(samplesNs, size);
             Arrays.sort(sorted);
             medianNs = sorted[size / 2];
@@ -44,9 +44,9 @@ final class PutLatency {
         return Math.max(p95Ns, 2 * medianNs);
     }
 
-    /** Whether enough puts were seen to tell a slow one, and not too many were slow lately. */
+    /** Whether there are enough samples to detect a slow put, and not too many recent puts were slow. */
     boolean mayHedge() {
-        return count >= LEAST_SAMPLES && hedgeCredit >= 1;
+        return count >= MIN_SAMPLES && hedgeCredit >= 1;
     }
 
     void hedged() {

@@ -19,20 +19,20 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The S3 lane: batches of many streams' entries become numbered objects, slots, each put once with put-if-absent under {@code
- * wal/<broker>/<epoch>/<slot>}. Several slots are on their way at a time; entries are acknowledged strictly in slot order. An idle
- * lane sends nothing. When batches close stands at {@link BatchPacer}, how a slot survives lost answers and slow puts at {@link
- * SlotWrite}, why a taken-over owner cannot acknowledge anything at {@link S3WalRecovery}.
+ * The S3 WAL: batches of many streams' entries become numbered objects, slots, each put once with put-if-absent under
+ * {@code wal/<broker>/<epoch>/<slot>}. Several slots are in flight at a time; entries are acknowledged strictly in slot order. An idle lane
+ * sends nothing. See {@link BatchPacer} for when batches close, {@link SlotWrite} for how lost responses and slow puts are handled, and
+ * {@link S3WalRecovery} for why an owner cannot acknowledge anything after a takeover.
  *
  * <p>An express WAL puts each slot into three stores, and two copies make it durable. See {@link StoreWatch} and {@link ExpressEnd}.
  *
  * <p>An LSN is the number of a slot. All entries of a slot share it.
  *
- * <p>While the store does not take slots (down, throttling, right withdrawn, bucket gone), entries wait and puts are repeated for
- * ever; {@link #stalledBy()} says why. Only a stranger's object in one of its slots, or the quorum's refusal, stops the lane for
- * good: all waiting and later entries fail, {@link #failure()} says why.
+ * <p>While the store does not accept slots (outage, throttling, revoked permission, deleted bucket), entries wait and puts are retried
+ * indefinitely; {@link #stalledBy()} returns the cause. The WAL stops permanently only if another process's object occupies one of its
+ * slots or the quorum rejects it. All pending and later entries then fail, and {@link #failure()} returns the cause.
  *
- * <p>It has no thread: it runs on the executor of {@link S3WalServices}, one task at a time. Safe for use by many threads.
+ * <p>It has no thread: it runs on the executor of {@link S3WalServices}, one task at a time. Thread-safe.
  */
 public final class S3Wal implements WriteAheadLog {
     private static final int QUEUE_CHUNK = 1024;
@@ -110,13 +110,14 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     /**
-     * Fences and seals the earlier WALs of the broker that are not sealed yet, registers this epoch's WAL and starts the lane,
-     * whose LSNs begin at 0. What the earlier ones hold stays for {@link SealedWals}, until {@link WalReclaim} frees them. The
-     * sealing is retried for as long as it fails with a retriable error. Never blocks.
+     * Fences and seals the earlier WALs of the broker that are not sealed yet, registers this epoch's WAL and starts the lane, whose LSNs
+     * begin at 0. The records of the earlier WALs remain available to {@link SealedWals}, until {@link WalReclaim} frees them. The sealing
+     * is retried for as long as it fails with a retriable error. Never blocks.
      *
      * @param uris the stores of the slots: none for the cluster's object store, one, or three if the epoch is that of an express WAL
-     * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if store or quorum do not answer for
-     *     long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before, or a store is unsuitable
+     * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if the store or the quorum is unresponsive for
+     *     too long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before, or a
+     *     store is unsuitable
      */
     public static CompletableFuture<S3Wal> open(
             S3WalConfig config,
@@ -174,8 +175,8 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     /**
-     * {@inheritDoc} The quorum is told first; slots are deleted after the future has completed, and what cannot be deleted is
-     * tried again later.
+     * {@inheritDoc} The trim is first recorded in the quorum. Slots are deleted after the future has completed, and failed deletions are
+     * retried later.
      *
      * @return fails with INVALID if {@code lsn} is beyond {@link #endLsn()}, with FENCED or UNAVAILABLE after failure or close
      */

@@ -5,16 +5,16 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 
 /**
- * Settings of one S3 lane.
+ * Settings of one S3 WAL.
  *
  * @param brokerId the owner
  * @param brokerEpoch this registration of the owner, and the lane ({@link WalEpochs}); each opening needs a new registration
  * @param batching when a slot is written
- * @param flight what may be on its way to the store at a time
- * @param capacityBytes slot bytes that may be untrimmed; the lane only reports it ({@link S3Wal#usedBytes()}), its callers bound
- *     themselves by it, and with it the time that recovery takes
- * @param fenceRetentionMs how old a dead WAL's fence must be before it is deleted. While it lies there, a request of the dead
- *     owner, however late, cannot be acknowledged; see also {@link #fenceWatchedMs()}
+ * @param flight the limits on in-flight writes
+ * @param capacityBytes slot bytes that may be untrimmed; the lane only reports it ({@link S3Wal#usedBytes()}), its callers bound themselves
+ *     by it, and with it the time that recovery takes
+ * @param fenceRetentionMs how old a dead WAL's fence must be before it is deleted. While it exists, a request of the dead owner, however
+ *     late, cannot be acknowledged; see also {@link #fenceWatchedMs()}
  */
 public record S3WalConfig(
         int brokerId, long brokerEpoch, Batching batching, Flight flight, long capacityBytes, long fenceRetentionMs) {
@@ -70,14 +70,14 @@ public record S3WalConfig(
      * When a batch of entries becomes a slot.
      *
      * @param maxBytes payload bytes that close a batch; a larger entry makes a slot of its own
-     * @param minAgeMs a batch waits this long for company while a slot is on its way
+     * @param minAgeMs how long a batch waits for more entries while a slot is in flight
      * @param maxAgeMs no batch waits longer than this if a slot may be put at all
-     * @param latencyTargetMs time from append to acknowledgement that is aimed at, as far as the budget allows; what a put does
-     *     not take of it, batches may wait
-     * @param putsPerSecond slots a second that age or an idle lane may close in the long run; batches full of bytes are not held up
-     * @param putBurst how many slots may be saved up for a time of need
-     * @param isBudgetStrict false: beyond the budget, a slot may also be put when all who write wait for answers, so that it costs no
-     *     more for each byte ({@link WaitingWriters})
+     * @param latencyTargetMs the target latency from append to acknowledgement, as far as the budget allows; batches may wait for the part
+     *     that the put does not use
+     * @param putsPerSecond the sustained rate of slots that are closed by age or by an idle lane; full batches are not delayed
+     * @param putBurst the number of unused puts that may accumulate for a burst
+     * @param isBudgetStrict if false, a slot may also be put beyond the budget when all writers are waiting for responses, so that the cost
+     *     per byte does not increase ({@link WaitingWriters})
      */
     public record Batching(
             int maxBytes,
@@ -114,12 +114,12 @@ public record S3WalConfig(
     }
 
     /**
-     * Bounds of what is on its way.
+     * The limits on in-flight requests.
      *
      * @param maxSlots slots put and not yet acknowledged
      * @param maxBytes their payload bytes; a single slot may be larger
-     * @param minHedgeDelayMs a put is never repeated before this time, however fast the store usually is
-     * @param maxRecordBytes greatest payload of one entry
+     * @param minHedgeDelayMs the minimum delay before a put is hedged, however fast the store usually is
+     * @param maxRecordBytes the maximum payload size of one entry
      * @param readAheadSlots slots that recovery reads at a time
      * @param closeTimeoutMs how long {@link S3Wal#close} lets entries wait for the store before they fail
      */
@@ -130,8 +130,8 @@ public record S3WalConfig(
             int maxRecordBytes,
             int readAheadSlots,
             int closeTimeoutMs) {
-        /** No owner ever had more slots on their way, so a hole with as many behind it is none of those. */
-        static final int MOST_SLOTS = 1000;
+        /** No owner ever has more slots in flight, so a gap that is followed by this many slots cannot be an in-flight slot. */
+        static final int MAX_SLOTS = 1000;
 
         public static final Flight DEFAULT = new Flight(8, 64L << 20, 50, 128 << 20, 4, 30_000);
 
@@ -140,8 +140,8 @@ public record S3WalConfig(
 
         public Flight {
             require(
-                    maxSlots >= 1 && maxSlots <= MOST_SLOTS,
-                    "the limit of " + maxSlots + " slots in flight must be in the range 1.." + MOST_SLOTS);
+                    maxSlots >= 1 && maxSlots <= MAX_SLOTS,
+                    "the limit of " + maxSlots + " slots in flight must be in the range 1.." + MAX_SLOTS);
             require(maxBytes >= 1, "the limit of " + maxBytes + " bytes in flight must be at least 1");
             require(minHedgeDelayMs >= 1, "the hedge delay of " + minHedgeDelayMs + " ms must be at least 1");
             require(

@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the WAL of a process that is dead, or whose registration the quorum no longer honours: fences it, reads it, seals it.
- * May be the owner's successor or any other broker; several may try at once and come to the same end.
+ * Takes over the WAL of a process that is dead, or whose registration the quorum no longer honours: fences it, reads it, seals it. The
+ * caller may be the owner's successor or any other broker; concurrent attempts find the same end.
  *
- * <p>Why no acknowledged record can be lost: the owner acknowledges slot <i>n</i> only if its own object lies in every slot from
- * the start to <i>n</i>. The fence is laid with put-if-absent into the first slot that is empty, <i>f</i>. Whatever lies below
- * <i>f</i> counts; slot <i>f</i> and all behind it can never be acknowledged, since the owner's put of <i>f</i> is refused however
- * late it arrives. If a slot that was empty turns out to exist when the fence is put, it came first: it counts, and the next empty
- * one is tried. The first fence in slot order is the end, whoever laid it, so that two recoverers, or one after a crash, agree.
- * {@link WalExtent} distinguishes a lost slot from the end. {@link ExpressEnd} has the argument for an express WAL.
+ * <p>Why no acknowledged record can be lost: the owner acknowledges slot <i>n</i> only if its own object is stored in every slot from the
+ * start to <i>n</i>. The fence is written with put-if-absent into the first slot that is empty, <i>f</i>. All slots below <i>f</i> are part
+ * of the WAL; slot <i>f</i> and all later ones can never be acknowledged, since the owner's put of <i>f</i> is rejected however late it
+ * arrives. If a slot that was empty turns out to exist when the fence is put, it came first: it counts, and the next empty one is tried.
+ * The first fence in slot order is the end, regardless of its writer, so that concurrent recoveries, or those before and after a crash,
+ * agree. {@link WalExtent} distinguishes a lost slot from the end. {@link ExpressEnd} has the argument for an express WAL.
  */
 public final class S3WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(S3WalRecovery.class);
@@ -70,11 +70,11 @@ public final class S3WalRecovery {
     }
 
     /**
-     * Fences and seals {@code wal} unless that was done; its records stay where they are, for {@link SealedWals}. The quorum must
-     * already refuse trims by the WAL's owner. Never blocks. Whoever else seals it meanwhile comes to the same end.
+     * Fences and seals {@code wal} unless it is already sealed. Its records remain in place for {@link SealedWals}. The quorum must already
+     * reject trims by the WAL's owner. Never blocks. Any process that seals it concurrently finds the same end.
      *
-     * @return completes when this process has seen a seal, or that the WAL is retired; fails with CORRUPT, naming the slot, if one
-     *     that counts is missing or damaged
+     * @return completes when this process has seen a seal, or that the WAL is retired; fails with CORRUPT, naming the slot, if one that
+     *     counts is missing or damaged
      */
     public CompletableFuture<Void> seal(WalState wal) {
         if (wal.isSealed()) {
@@ -118,7 +118,7 @@ public final class S3WalRecovery {
                 .thenCompose(content -> seal(wal, content));
     }
 
-    /** Every slot is verified; the seal says where the streams in them end. */
+    /** Verifies every slot. The seal records the end offsets of the streams in them. */
     private CompletableFuture<Content> read(
             WalState wal, SlotSource source, NavigableMap<Long, Long> slots, long endSlot) {
         return new SlotReads(source, format, tasks, readAheadSlots)

@@ -8,12 +8,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.Executor;
 
 /**
- * What an S3 lane takes from its process. All of it must outlive the lane.
+ * The services that an S3 WAL needs from its process. All of them must outlive the WAL.
  *
  * @param clock time
  * @param scheduler timers; they only wake the lane
- * @param executor runs the lane, one task at a time, and with it the callbacks of entries and the recovery visitor; may have
- *     many threads and must not refuse tasks
+ * @param executor runs the lane, one task at a time, and with it the callbacks of entries and the recovery visitor; may have many threads
+ *     and must not reject tasks
  * @param randomness jitter of retries
  * @param meters receives {@code freshet.wal.s3.*}
  */

@@ -125,11 +125,11 @@ public final class SealedWals {
     }
 
     /**
-     * Gives {@code reader} the stream's records that end behind {@code fromOffset}.
+     * Gives {@code reader} the stream's records that end after {@code fromOffset}.
      *
-     * @return completes when the reader has seen all of them; fails with CORRUPT if a slot is damaged or missing, MISSING if the
-     *     WAL was freed meanwhile (its records are in objects: look at the manifest again), UNAVAILABLE if the store does not
-     *     answer for long, and with whatever the reader throws
+     * @return completes when the reader has seen all of them; fails with CORRUPT if a slot is damaged or missing, MISSING if the WAL was
+     *     freed meanwhile (its records are in objects: reread the manifest), UNAVAILABLE if the store is unresponsive for too long, and
+     *     with whatever the reader throws
      */
     public CompletableFuture<Void> read(Holding holding, long streamId, long fromOffset, Reader reader) {
         Request request = new Request(streamId, fromOffset, holding.endOffset(), reader, new CompletableFuture<>());

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slot on its way into one store. It is put repeatedly until it is there, proves to be another process's, or is no longer needed.
- * Every put is put-if-absent of the same bytes, so a retry or a hedged request is harmless. It only makes "already exists" ambiguous,
- * which is resolved by reading the slot back. Used by the lane only.
+ * The in-flight write of one slot to one store. The put is retried until the slot is stored, proves to be another process's, or is no
+ * longer needed. Every put is put-if-absent of the same bytes, so a retry or a hedged request is harmless. It only makes "already exists"
+ * ambiguous, which is resolved by reading the slot back. Used by the lane only.
  */
 final class SlotCopy {
     /** At most 800 ms, so that writes resume soon after a second store has returned. */
@@ -65,7 +65,7 @@ final class SlotCopy {
         return slot.needsCopies() && target.isAdmitted() && !isStored();
     }
 
-    /** The lane has answered the slot's entries. Requests in flight go on, but none follows. */
+    /** Called when the lane has completed the slot's entries. In-flight requests continue, but no new ones are sent. */
     void finish() {
         if (hedgeTimer != null) {
             hedgeTimer.cancel();
@@ -97,11 +97,11 @@ final class SlotCopy {
         RetryLoop.start(() -> target.store().putIfAbsent(slot.key(), slot.body()))
                 .whenComplete((outcome, error) -> context.tasks().execute(() -> {
                     target.addRetry(-retryBytes);
-                    answered(admission, putAtNs, outcome, error);
+                    onResponse(admission, putAtNs, outcome, error);
                 }));
     }
 
-    private void answered(int admission, long putAtNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {
+    private void onResponse(int admission, long putAtNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {
         outstanding--;
         if (error != null) {
             failed(FreshetException.of(error));

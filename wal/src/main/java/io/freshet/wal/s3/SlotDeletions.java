@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes slots that the quorum has declared superfluous, up to 1000 a request, one request at a time; what fails is tried again
- * later. A slot of which a put is still under way waits for it, lest the put bring it back. What a crash leaves behind goes when
- * its WAL is retired. Used by the lane only.
+ * Deletes slots that the quorum has marked as no longer needed, up to 1000 per request and one request at a time. Failed deletions are
+ * retried later. A deletion waits for any in-flight put of its slot, which could otherwise re-create it. Slots left by a crash are deleted
+ * when their WAL is retired. Used by the lane only.
  */
 final class SlotDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(SlotDeletions.class);
@@ -56,12 +56,12 @@ final class SlotDeletions {
         pump();
     }
 
-    /** A put of a written slot is still under way. */
+    /** Marks a written slot as still having a put in flight. */
     void busy(String key) {
         busy.add(key);
     }
 
-    /** No put of it is under way any more. */
+    /** Marks the slot as having no more puts in flight. */
     void quiet(String key) {
         busy.remove(key);
         if (held.remove(key)) {

@@ -9,11 +9,11 @@ import java.util.List;
 /** How entries become the bytes of a slot and records again. Storage implements it with the format of its objects. Safe for many threads. */
 public interface SlotFormat {
     /**
-     * Lays out entries (those of one stream in offset order) as one slot. The result refers to the entries' payloads, which
-     * are not copied and must not change while it is used.
+     * Lays out entries (those of one stream in offset order) as one slot. The result refers to the entries' payloads, which are not copied
+     * and must not change while it is used.
      *
-     * @param acknowledgedSlots end of the WAL's slots that are acknowledged by now, which tells whoever takes the WAL over that a
-     *     slot below it was lost; {@link SlotContent#NOT_NOTED} if nobody will ask
+     * @param acknowledgedSlots the end of the slots acknowledged so far, which lets a takeover detect that a slot below it was lost;
+     *     {@link SlotContent#NOT_NOTED} if this is not needed
      */
     EncodedSlot encode(SlotName name, long acknowledgedSlots, List<WalEntry> entries);
 
@@ -22,7 +22,7 @@ public interface SlotFormat {
         return encode(name, SlotContent.NOT_NOTED, entries);
     }
 
-    /** A fence: a slot without records that nobody mistakes for one with records. */
+    /** Encodes a fence: a slot without records that cannot be mistaken for a data slot. */
     EncodedSlot fence(SlotName name);
 
     /**
@@ -37,8 +37,8 @@ public interface SlotFormat {
     /**
      * A slot's key and nonce.
      *
-     * @param writerId broker that writes it: the owner, or who fences it
-     * @param nonce object id reserved for this slot; tells one's own slot from a stranger's under the same key
+     * @param writerId the broker that writes the slot: the owner, or the broker that fences the WAL
+     * @param nonce the object id reserved for this slot, which distinguishes it from another process's slot under the same key
      */
     record SlotName(SlotKey key, int writerId, long nonce) {}
 
@@ -50,9 +50,9 @@ public interface SlotFormat {
     }
 
     /**
-     * What a slot said of itself.
+     * The metadata read from a slot.
      *
-     * @param acknowledgedSlots end of the WAL's slots that were acknowledged when this one was laid out; or {@link #NOT_NOTED}
+     * @param acknowledgedSlots end of the WAL's slots that were acknowledged when this one was encoded; or {@link #NOT_NOTED}
      */
     record SlotContent(SlotName name, boolean isFence, int recordCount, long acknowledgedSlots) {
         /** A fence, a slot that was imported, or one of the version that knew no such note. */

@@ -28,10 +28,10 @@ final class SlotIds {
     private long end;
     private long reserveFirst;
     private long reserveEnd;
-    private boolean isAsking;
+    private boolean isRequestInFlight;
     private int failures;
 
-    /** {@code onFenced} is told when the quorum refuses this registration. */
+    /** {@code onFenced} is called when the quorum rejects this registration. */
     SlotIds(WalRegistry registry, SerialTasks tasks, LaneRetries retries, Consumer<FreshetException> onFenced) {
         this.registry = registry;
         this.tasks = tasks;
@@ -47,29 +47,29 @@ final class SlotIds {
             reserveFirst = reserveEnd;
         }
         if (end - next + (reserveEnd - reserveFirst) < LOW) {
-            ask();
+            request();
         }
         return next < end;
     }
 
     /** Asks for the first ids, so that the first slot finds them. */
     void prepare() {
-        ask();
+        request();
     }
 
     long next() {
         return next++;
     }
 
-    private void ask() {
-        if (isAsking) {
+    private void request() {
+        if (isRequestInFlight) {
             return;
         }
-        isAsking = true;
+        isRequestInFlight = true;
         RetryLoop.start(() -> registry.reserveObjectIds(RANGE))
                 .whenComplete((range, error) -> tasks.execute(() -> {
                     if (error == null) {
-                        isAsking = false;
+                        isRequestInFlight = false;
                         failures = 0;
                         reserveFirst = range.first();
                         reserveEnd = range.end();
@@ -88,6 +88,6 @@ final class SlotIds {
         if (failures == 1 || failures % 60 == 0) {
             LOG.warn("The S3 WAL failed to reserve IDs for slots ({}); will retry", failure.getMessage());
         }
-        retries.later(failures, () -> isAsking = false);
+        retries.later(failures, () -> isRequestInFlight = false);
     }
 }

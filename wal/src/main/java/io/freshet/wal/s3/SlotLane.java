@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The duty cycle of one S3 lane: gathers queued entries into a batch, closes it as {@link BatchPacer} says, puts it as the next
- * slot beside those already on their way, and completes entries strictly in slot order. Single writer: everything runs as a task
- * or round of {@link SerialTasks}; the volatile fields may be read from anywhere. Nothing here waits.
+ * The duty cycle of one S3 WAL: gathers queued entries into a batch, closes it when {@link BatchPacer} decides, puts it as the next slot
+ * alongside those already in flight, and completes entries strictly in slot order. Single writer: everything runs as a task or round of
+ * {@link SerialTasks}; the volatile fields may be read from anywhere. Nothing here blocks.
  */
 final class SlotLane implements SlotWrite.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(SlotLane.class);
@@ -65,7 +65,7 @@ final class SlotLane implements SlotWrite.Listener {
             S3WalServices services,
             SlotTrimmer trimmer) {}
 
-    /** @param opened when it was known last that nobody had fenced it */
+    /** @param opened the last time at which the WAL was known not to be fenced */
     SlotLane(Parts parts, Queue<WalEntry> entries, LongAdder pendingBytes, FenceWatch.Proof opened) {
         this.parts = parts;
         this.config = parts.config;
@@ -120,7 +120,7 @@ final class SlotLane implements SlotWrite.Listener {
     }
 
     private long delayNs(long nowNs) {
-        long companyNs = pacer.delayNs(
+        long lingerNs = pacer.delayNs(
                 nowNs,
                 batch.openedAtNs(),
                 batch.isFull(),
@@ -128,13 +128,13 @@ final class SlotLane implements SlotWrite.Listener {
                 parts.slots.targets().medianNs());
         return inFlight.isEmpty() && !config.batching().isBudgetStrict()
                 ? Math.min(
-                        companyNs,
+                        lingerNs,
                         writers.delayNs(
                                 nowNs,
                                 batch.newestAtNs(),
                                 batch.sizeBytes(),
                                 batch.entries().size()))
-                : companyNs;
+                : lingerNs;
     }
 
     private boolean isBatchReady() {
@@ -216,7 +216,7 @@ final class SlotLane implements SlotWrite.Listener {
         SlotWrite slot;
         while (failure == null && (slot = inFlight.peek()) != null && slot.isWritten()) {
             if (fenceWatch.isProofDue()) {
-                askForProof();
+                requestProof();
                 return;
             }
             inFlight.remove();
@@ -224,7 +224,7 @@ final class SlotLane implements SlotWrite.Listener {
             slotsInFlight = inFlight.size();
             fenceWatch.proved(slot.startedAtNs(), slot.startedAtWallMs());
             if (inFlight.isEmpty()) {
-                writers.answered(now(), batch.sizeBytes(), batch.entries().size());
+                writers.onResponse(now(), batch.sizeBytes(), batch.entries().size());
             }
             complete(slot);
             completeAwaited();
@@ -276,10 +276,10 @@ final class SlotLane implements SlotWrite.Listener {
     }
 
     /**
-     * After so long a silence that a fence may have come and gone, only the quorum can say that there was none: a fence goes when the WAL is
-     * sealed and retired. Whether this broker is fenced at present does not matter.
+     * After a pause long enough for a fence to have been written and deleted, only the quorum can confirm that there was none, because a
+     * fence is deleted when the WAL is sealed and retired. Whether this broker is currently fenced is irrelevant.
      */
-    private void askForProof() {
+    private void requestProof() {
         if (isProving) {
             return;
         }

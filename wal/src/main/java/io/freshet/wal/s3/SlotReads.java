@@ -77,8 +77,8 @@ final class SlotReads {
     }
 
     /**
-     * Reads slots up to {@code endSlot}, or to the first fence where the WAL is not sealed. The visitor is told the number of a
-     * slot as the LSN of its records.
+     * Reads slots up to {@code endSlot}, or to the first fence if the WAL is not sealed. The visitor receives the slot number as the LSN of
+     * its records.
      */
     CompletableFuture<Content> read(
             WalState wal, NavigableMap<Long, Long> sizes, long endSlot, RecoveryVisitor visitor) {
@@ -195,7 +195,7 @@ final class SlotReads {
         return bytesOf(read.key, read.sizeBytes).thenCompose(again -> visit(read, again, reading, visitor, reads + 1));
     }
 
-    /** What {@code slot} says of itself; nothing is visited. */
+    /** Reads the metadata of {@code slot} without visiting its records. */
     CompletableFuture<SlotContent> content(WalState wal, long slot, long sizeBytes) {
         Read read = new Read(
                 new SlotKey(wal.brokerId(), wal.brokerEpoch(), slot),

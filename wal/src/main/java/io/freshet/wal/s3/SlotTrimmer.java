@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the start of the log: first the quorum is told, then the trim is complete, then slots are deleted. One round of quorum
- * commands is under way at a time; requests that come meanwhile are merged into the next. Used by the lane only; the volatile
- * fields may be read from anywhere.
+ * Advances the start of the log: records it in the quorum, completes the trim, and then deletes slots. One round of quorum commands is in
+ * flight at a time; requests that arrive meanwhile are merged into the next. Used by the lane only; the volatile fields may be read from
+ * any thread.
  */
 final class SlotTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(SlotTrimmer.class);
@@ -41,7 +41,7 @@ final class SlotTrimmer {
 
     /**
      * @param own the WAL that the lane writes
-     * @param onFenced is told when the quorum refuses this registration
+     * @param onFenced called when the quorum rejects this registration
      */
     SlotTrimmer(
             WalRegistry registry,
@@ -95,7 +95,7 @@ final class SlotTrimmer {
                         moved(lsn);
                         pump();
                     } else {
-                        refused(FreshetException.of(error));
+                        rejected(FreshetException.of(error));
                     }
                 });
     }
@@ -111,7 +111,7 @@ final class SlotTrimmer {
         done.forEach(request -> request.done.complete(null));
     }
 
-    private void refused(FreshetException cause) {
+    private void rejected(FreshetException cause) {
         if (cause.kind() == ErrorKind.FENCED) {
             onFenced.accept(cause);
             return;

@@ -15,9 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** One slot on its way into the lane's stores. It is written when a majority of them hold a {@link SlotCopy}. Used by the lane only. */
+/**
+ * The in-flight write of one slot to the lane's stores. The slot is written when a majority of them hold a {@link SlotCopy}. Used by the
+ * lane only.
+ */
 final class SlotWrite {
-    /** What a slot tells its lane; runs as the lane's task. */
+    /** Callbacks from a slot to its lane, which run as tasks of the lane. */
     interface Listener {
         /** Enough stores hold the slot. */
         void written(SlotWrite slot);
@@ -92,7 +95,7 @@ final class SlotWrite {
         copies.forEach(SlotCopy::resume);
     }
 
-    /** Called once, before the entries are answered. Requests in flight keep the payloads until they end. */
+    /** Called once, before the entries are completed. Requests in flight keep the payloads until they finish. */
     void finish() {
         isFinished = true;
         copies.forEach(SlotCopy::finish);

@@ -29,7 +29,7 @@ final class StoreClaims {
     private final Randomness randomness;
     private final String[] marks;
     private final CompletableFuture<WalPlacement> result = new CompletableFuture<>();
-    private int answers;
+    private int responses;
 
     StoreClaims(WalStores stores, List<String> uris, LaneRetries retries, Randomness randomness) {
         this.stores = stores;
@@ -52,13 +52,13 @@ final class StoreClaims {
             int index = i;
             ObjectStore store = stores.open(uris.get(i));
             retries.verified(TRIES, () -> StoreMarks.claim(store, uris.get(index), stores.owner(), randomness))
-                    .whenComplete((mark, error) -> answered(index, store, mark, error));
+                    .whenComplete((mark, error) -> onResponse(index, store, mark, error));
         }
         return result;
     }
 
-    private void answered(int index, ObjectStore store, String mark, @Nullable Throwable error) {
-        answers++;
+    private void onResponse(int index, ObjectStore store, String mark, @Nullable Throwable error) {
+        responses++;
         if (error != null) {
             FreshetException failure = FreshetException.of(error);
             if (failure.kind() == ErrorKind.INVALID || uris.size() == 1) {
@@ -70,9 +70,9 @@ final class StoreClaims {
         } else {
             marks[index] = mark;
         }
-        if (answers == uris.size()) {
+        if (responses == uris.size()) {
             complete();
-        } else if (answers == WalPlacement.EXPRESS_QUORUM) {
+        } else if (responses == WalPlacement.EXPRESS_QUORUM) {
             completeAfter(THIRD_STORE_MS);
         }
     }

@@ -59,8 +59,8 @@ final class StoreWatch {
     private static final class Watched {
         private final int index;
         private final SlotTarget target;
-        private boolean isAsking;
-        private long askedAtNs;
+        private boolean isRequestInFlight;
+        private long requestedAtNs;
         private long admitFromSlot;
         private @Nullable String problem;
 
@@ -103,11 +103,12 @@ final class StoreWatch {
         }
         long nowNs = parts.services().clock().nanoTime();
         for (Watched store : watched) {
-            if (!store.isAsking) {
-                store.isAsking = true;
-                store.askedAtNs = nowNs;
-                ask(store).whenComplete((done, error) -> parts.slots().tasks().execute(() -> answered(store, error)));
-            } else if (TimeUnit.NANOSECONDS.toMillis(nowNs - store.askedAtNs) > RESPONSE_TIMEOUT_MS
+            if (!store.isRequestInFlight) {
+                store.isRequestInFlight = true;
+                store.requestedAtNs = nowNs;
+                query(store)
+                        .whenComplete((done, error) -> parts.slots().tasks().execute(() -> onResponse(store, error)));
+            } else if (TimeUnit.NANOSECONDS.toMillis(nowNs - store.requestedAtNs) > RESPONSE_TIMEOUT_MS
                     && store.target.isAdmitted()) {
                 store.problem = "it does not respond";
             }
@@ -159,7 +160,7 @@ final class StoreWatch {
         }
     }
 
-    private CompletableFuture<Void> ask(Watched store) {
+    private CompletableFuture<Void> query(Watched store) {
         SerialTasks tasks = parts.slots().tasks();
         if (store.target.isAdmitted()) {
             return StoreMarks.read(store.target.store()).thenAcceptAsync(mark -> compare(store, mark), tasks);
@@ -175,8 +176,8 @@ final class StoreWatch {
                 .thenComposeAsync(mark -> admit(store, mark), tasks);
     }
 
-    private void answered(Watched store, @Nullable Throwable error) {
-        store.isAsking = false;
+    private void onResponse(Watched store, @Nullable Throwable error) {
+        store.isRequestInFlight = false;
         if (error != null) {
             store.problem = FreshetException.of(error).getMessage();
         }

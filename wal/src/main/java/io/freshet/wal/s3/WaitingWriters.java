@@ -4,13 +4,13 @@ package io.freshet.wal.s3;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices when all who write wait for answers, so that a batch that waits gets no company, only older. A Kafka producer has five
- * requests on its way and then nothing more to send: what follows an answer comes at once, or not before the next one.
+ * Detects when all writers are waiting for responses, in which case delaying a batch adds latency but no entries. A Kafka producer stops
+ * sending once it has five requests in flight, so new data arrives either directly after a response or not until the next one.
  *
- * <p>The rule: while no slot is on its way, a batch is done when it has as many bytes as those that waited lately, and as many as the
- * last one, or nothing came for a moment. So a slot carries the same bytes as with waiting, sooner, and a GiB costs the same puts. Where
- * bytes kept coming while the last slot was on its way, writers do not wait for answers, or more of them write than before: then
- * batches wait as ever, and what waiting brings is learned anew.
+ * <p>While no slot is in flight, a batch is done when it has as many bytes as recent batches that waited, and either as many as the last
+ * batch or nothing has arrived for a moment. A slot thus carries the same bytes as with waiting, but sooner, and the number of puts per GiB
+ * is unchanged. If bytes kept arriving while the last slot was in flight, the writers are not waiting for responses or there are more of
+ * them. Batches then wait as usual, and the gain from waiting is measured again.
  *
  * <p>The entries of a request arrive one by one. A slot that ends within a request delays its response by a whole round, and the next batch
  * then lacks a request. A batch is therefore done at once only if it also has as many entries as the writers had in flight.
@@ -24,8 +24,8 @@ final class WaitingWriters {
     private static final double ALIKE = 63 / 64.0;
     /** A producer on a busy machine takes less time between two requests. */
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** Records at a steady pace just above the budget fall into slots of one, two, one: a single slot tells too little. */
-    private static final int LEAST_SAMPLES = 2;
+    /** At a steady rate just above the budget, slots alternate between one and two records, so a single sample is not enough. */
+    private static final int MIN_SAMPLES = 2;
 
     private final long maxAgeNs;
     private int samples;
@@ -44,19 +44,19 @@ final class WaitingWriters {
     }
 
     /**
-     * Nanoseconds until a batch is done if nothing else comes; {@link Long#MAX_VALUE} if only {@link BatchPacer} can tell.
+     * Nanoseconds until a batch is done if nothing else arrives; {@link Long#MAX_VALUE} if only {@link BatchPacer} can decide.
      *
-     * @param newestNs when its newest entry came
+     * @param newestNs when its newest entry arrived
      */
     long delayNs(long nowNs, long newestNs, long sizeBytes, int entries) {
-        if (!areWaiting || samples < LEAST_SAMPLES || sizeBytes + sparedBytes < usualBytes) {
+        if (!areWaiting || samples < MIN_SAMPLES || sizeBytes + sparedBytes < usualBytes) {
             return Long.MAX_VALUE;
         }
         boolean isComplete = sizeBytes >= ALIKE * lastBytes && entries >= expectedEntries;
         return isComplete ? 0 : Math.max(0, newestNs + QUIET_NS - nowNs);
     }
 
-    /** A batch became a slot. One that had waited for long tells what waiting brings. */
+    /** Called when a batch becomes a slot. A batch that waited long enough is a sample of the gain from waiting. */
     void closed(long nowNs, long openedNs, long sizeBytes, int entries) {
         closedAtNs = nowNs;
         lastBytes = sizeBytes;
@@ -71,12 +71,12 @@ final class WaitingWriters {
     }
 
     /**
-     * The last slot on its way was answered.
+     * Called when the last in-flight slot has completed.
      *
-     * @param newBytes what has come since it was closed
+     * @param newBytes the bytes that have arrived since it was closed
      * @param newEntries the number of entries that hold these bytes
      */
-    void answered(long nowNs, long newBytes, int newEntries) {
+    void onResponse(long nowNs, long newBytes, int newEntries) {
         // A slot that began with leftovers may lack a request, so the round before it counts as well.
         expectedEntries = Math.max(lastEntries + newEntries, hasLeftovers ? inFlightEntries : 0);
         inFlightEntries = lastEntries + newEntries;

@@ -68,7 +68,7 @@ final class WalEnd {
         return find(wal, slots, wal.startSlot());
     }
 
-    /** No fence lies below {@code fromSlot}, and no slot is missing there. */
+    /** Requires that there is no fence and no missing slot below {@code fromSlot}. */
     private CompletableFuture<Long> find(WalState wal, NavigableMap<Long, Long> slots, long fromSlot) {
         SlotKey first = new SlotKey(wal.brokerId(), wal.brokerEpoch(), fromSlot);
         long fenceBytes = format.fence(new SlotName(first, writerId, 0)).sizeBytes();
@@ -161,7 +161,10 @@ final class WalEnd {
                         .exceptionally(error -> null);
     }
 
-    /** The slot exists after all: a slot of the owner, another's fence, or our own after a lost answer. Reading will tell. */
+    /**
+     * The slot already exists. Reading it shows whether it is the owner's slot, another process's fence, or this process's fence after a
+     * lost response.
+     */
     private CompletableFuture<Long> cameFirst(WalState wal, NavigableMap<Long, Long> slots, long slot) {
         return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, slot)))
                 .thenCompose(stat -> {

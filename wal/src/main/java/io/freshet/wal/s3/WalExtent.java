@@ -48,7 +48,7 @@ public record WalExtent(long endSlot, long requiredEndSlot, boolean isRecorded) 
         long slot = later.name().key().slot();
         return WalEpochs.isExpress(later.name().key().brokerEpoch())
                 ? noted
-                : noted.requiring(later.isFence() ? slot : slot + 1 - S3WalConfig.Flight.MOST_SLOTS);
+                : noted.requiring(later.isFence() ? slot : slot + 1 - S3WalConfig.Flight.MAX_SLOTS);
     }
 
     /** Whether {@link #endSlot} is a lost slot instead of the end. */

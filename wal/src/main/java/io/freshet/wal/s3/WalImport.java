@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes records that another WAL of a dead broker holds as slots of an S3 WAL, so that whoever takes its partitions reads them like those of
- * any sealed WAL. The quorum learns of the WAL only when all of it, its fence included, lies in the store: until then it is garbage, which the
- * sweep of slots deletes after its grace period. Blocks; used by one thread, which is not one of the services' executor.
+ * Copies the records from another WAL of a dead broker into slots of an S3 WAL, so that the new leaders of its partitions read them like
+ * those of any sealed WAL. The WAL is registered with the quorum only once it is completely stored, including its fence: until then it is
+ * garbage, which the sweep of slots deletes after its grace period. Blocks; used by one thread, which is not one of the services' executor.
  */
 public final class WalImport implements RecoveryVisitor {
     private static final int TRIES = 10;
@@ -51,9 +51,9 @@ public final class WalImport implements RecoveryVisitor {
      */
     public record Target(int brokerId, long brokerEpoch) {}
 
-    /** How the caller's thread waits, and for how long: much less, in all, than slots that nobody knows are kept. */
+    /** Defines how the caller's thread waits. The total wait must be much shorter than the retention of unregistered slots. */
     public interface Awaiting {
-        <T> T result(CompletableFuture<T> answer);
+        <T> T result(CompletableFuture<T> response);
     }
 
     public WalImport(
@@ -147,7 +147,7 @@ public final class WalImport implements RecoveryVisitor {
         }
     }
 
-    /** Whether a put whose answer was lost came first. */
+    /** Whether the slot was created by an earlier put whose response was lost. */
     private boolean isOurs(SlotName name, long sizeBytes) {
         String key = SlotWrite.keyOf(name.key());
         boolean isAlike = await(retries.repeat(TRIES, () -> store.stat(key)))
@@ -167,8 +167,8 @@ public final class WalImport implements RecoveryVisitor {
                 .equals(name);
     }
 
-    private <T> T await(CompletableFuture<T> answer) {
-        return awaiting.result(answer);
+    private <T> T await(CompletableFuture<T> response) {
+        return awaiting.result(response);
     }
 
     private record ImportedEntry(long streamId, int leaderEpoch, long baseOffset, long endOffset, ByteBuffer payload)

@@ -48,7 +48,7 @@ final class WalOpening {
     }
 
     /**
-     * @param proof a time at which nobody can have fenced the new WAL, because the quorum did not know of it. It is taken before the
+     * @param proof a time at which the new WAL cannot have been fenced, because the quorum did not know of it. It is taken before the
      *     quorum is asked, because the process may be suspended after the response
      */
     record Opened(WalPlacement placement, FenceWatch.Proof proof) {}
@@ -92,7 +92,7 @@ final class WalOpening {
     /** Waits for unavailable or throttling stores indefinitely, because a restart would only begin the same work again. */
     private CompletableFuture<Void> seal(WalState wal) {
         return RetryLoop.run(() -> recovery.seal(wal), tasks::execute, (error, failures, retry) -> {
-            if (!LaneRetries.isPassing(error.kind())) {
+            if (!LaneRetries.isTransient(error.kind())) {
                 throw error;
             }
             LOG.warn("Failed to seal {}; the broker's start waits, will retry: {}", WalKey.of(wal), error.getMessage());

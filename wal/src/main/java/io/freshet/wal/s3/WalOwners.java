@@ -3,10 +3,10 @@ package io.freshet.wal.s3;
 
 import java.util.List;
 
-/** Whose registrations the quorum honours, as this process's copy of the metadata says. Safe for many threads. */
+/** The status of broker registrations according to this process's copy of the metadata. Thread-safe. */
 public interface WalOwners {
-    /** What the quorum says of one registration. */
-    enum Standing {
+    /** The status of one registration in the quorum. */
+    enum Status {
         /** It is the present one and not fenced. */
         ALIVE,
         /** It is the present one and fenced; whether its session is over or never began is not known. */
@@ -15,15 +15,15 @@ public interface WalOwners {
         STARTING,
         /** The session of the broker's present registration, be it this one or a later, is over for good. */
         LAPSED,
-        /** The broker has registered anew since; the new registration is honoured. */
+        /** The broker has since re-registered, and the new registration is active. */
         REPLACED_ALIVE,
-        /** The broker has registered anew since; the new registration is fenced. */
+        /** The broker has since re-registered, and the new registration is fenced. */
         REPLACED_FENCED,
         /** The broker is not registered any more. */
         GONE
     }
 
-    Standing standing(int brokerId, long brokerEpoch);
+    Status status(int brokerId, long brokerEpoch);
 
     /** Brokers that are registered and not fenced, ascending. */
     List<Integer> alive();

@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees sealed S3 WALs of all brokers. When objects hold all records of one, the quorum is told that it is freed, then its slots
- * are deleted. Its fence stays as long as a put of its owner might still be on its way: until it is old enough by the wall clocks,
- * and this process has known it for {@link S3WalConfig#fenceWatchedMs} on its monotonic clock. Then the WAL is retired and whatever
- * lies under its prefix is deleted. Runs on every broker; whoever has the lease works. The quorum refuses to free what it should
- * not, so that the lease only saves work.
+ * Frees sealed S3 WALs of all brokers. Once all records of a WAL are uploaded, it is marked as freed in the quorum, and then its slots are
+ * deleted. Its fence stays as long as a put of its owner might still be in flight: until it is old enough by the wall clocks, and this
+ * process has known it for {@link S3WalConfig#fenceWatchedMs} on its monotonic clock. Then the WAL is retired and everything under its
+ * prefix is deleted. Runs on every broker; only the lease holder is active. The quorum rejects an unsafe request to free a WAL, so the
+ * lease only avoids duplicate work.
  *
  * <p>Single writer: everything runs as a task on the executor of the services, one step at a time.
  */
@@ -91,14 +91,14 @@ public final class WalReclaim implements AutoCloseable {
         this.lateFences = new LateFences(parts.stores, parts.registry, parts.format, retries);
         this.freedWals = services.meters().counter("freshet.wal.s3.sealed.freed");
         this.retiredWals = services.meters().counter("freshet.wal.s3.sealed.retired");
-        this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), () -> tasks.execute(this::look));
+        this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), () -> tasks.execute(this::check));
     }
 
-    private void look() {
+    private void check() {
         if (isBusy || isClosed) {
             return;
         }
-        lateFences.look(parts.catalog.wals(), services.clock().nanoTime());
+        lateFences.check(parts.catalog.wals(), services.clock().nanoTime());
         List<WalState> freeable = freeable();
         List<WalState> old = mayBeOld();
         if (freeable.isEmpty() && old.isEmpty()) {
@@ -188,10 +188,10 @@ public final class WalReclaim implements AutoCloseable {
                 })
                 .exceptionallyCompose(error -> {
                     // The quorum knows better than this copy of the metadata: a later look will see why.
-                    FreshetException refusal = FreshetException.of(error);
-                    return refusal.kind() == ErrorKind.INVALID
+                    FreshetException rejection = FreshetException.of(error);
+                    return rejection.kind() == ErrorKind.INVALID
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : CompletableFuture.<Void>failedFuture(refusal);
+                            : CompletableFuture.<Void>failedFuture(rejection);
                 });
     }
 

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The quorum as the S3 lane sees it. Reads are local and see every command whose future this process has seen complete.
- * Commands are idempotent; they fail with FENCED (a newer registration of the caller), UNAVAILABLE (no leader answers) or
- * INDETERMINATE (outcome unknown: repeat).
+ * The quorum interface used by the S3 WAL. Reads are local and see every command whose future this process has seen complete. Commands are
+ * idempotent; they fail with FENCED (a newer registration of the caller), UNAVAILABLE (no leader responds) or INDETERMINATE (outcome
+ * unknown: retry).
  */
 public interface WalRegistry {
     /** WALs of one broker id that are not retired, ascending by broker epoch. */
@@ -28,7 +28,7 @@ public interface WalRegistry {
     CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement);
 
     /**
-     * The WAL ends. Only after a fence lies in slot {@link WalSeal#endSlot()}. Fails with INVALID if it was sealed otherwise.
+     * Seals the WAL. A fence must already be stored in slot {@link WalSeal#endSlot()}. Fails with INVALID if the WAL has a different seal.
      */
     CompletableFuture<Void> seal(WalSeal seal);
 
@@ -43,9 +43,9 @@ public interface WalRegistry {
      */
     CompletableFuture<Void> trim(int brokerId, long brokerEpoch, long startSlot);
 
-    /** Nothing of this sealed WAL is needed any more: it is forgotten, and whatever lies under its prefix is garbage. */
+    /** Removes a sealed WAL that is no longer needed. Everything under its prefix becomes garbage. */
     CompletableFuture<Void> retire(int brokerId, long brokerEpoch);
 
-    /** {@code count} object ids that nobody else will ever get; a slot takes one as its nonce. */
+    /** Reserves {@code count} object ids that are never allocated again. Each slot uses one as its nonce. */
     CompletableFuture<IdRange> reserveObjectIds(int count);
 }

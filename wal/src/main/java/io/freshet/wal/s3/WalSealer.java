@@ -7,7 +7,7 @@ import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalState;
-import io.freshet.wal.s3.WalOwners.Standing;
+import io.freshet.wal.s3.WalOwners.Status;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the S3 WALs of brokers that the quorum has fenced, so that others can serve what they hold. Runs on every broker: one of
- * the live ones, chosen by the WAL's name, acts at once, the others after a delay each, in case it cannot. All WALs are dealt
- * with side by side; a failure is tried again. No broker ends the WAL that it writes itself.
+ * Seals the S3 WALs of brokers that the quorum has fenced, so that other brokers can serve their records. Runs on every broker: one live
+ * broker, chosen by the WAL's name, acts immediately, and each of the others after a delay in case it cannot. WALs are processed
+ * concurrently, and failures are retried. A broker never seals the WAL that it is writing.
  *
- * <p>A registration begins fenced. While its session goes on it is left alone, however long its start takes. Where the quorum
- * does not say whether the session goes on, such a broker is given time, unless this process has seen it unfenced before; so is a
- * broker that came back, which ends its earlier WALs itself.
+ * <p>A registration is initially fenced. It is skipped while its session is active, however long startup takes. If the quorum does not
+ * report the session state, such a broker gets a grace period, unless this process has seen it unfenced before. So does a restarted broker,
+ * which seals its own earlier WALs.
  *
  * <p>Single writer: everything runs as a task on the executor of the services.
  */
@@ -59,7 +59,7 @@ public final class WalSealer implements AutoCloseable {
      * When it acts.
      *
      * @param brokerId this broker
-     * @param periodMs pause between two looks at the metadata; {@link #look()} makes one at once
+     * @param periodMs pause between two looks at the metadata; {@link #check()} makes one at once
      * @param turnMs delay of each further broker in the row
      * @param startGraceMs time that a broker gets to begin, or one that came back to end its earlier WALs
      */
@@ -106,17 +106,17 @@ public final class WalSealer implements AutoCloseable {
         Gauge.builder("freshet.wal.s3.takeover.unsealed", this, sealer -> sealer.unsealed)
                 .description("Open WALs of fenced or unregistered brokers")
                 .register(services.meters());
-        this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), this::look);
+        this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), this::check);
     }
 
     /** Looks at the metadata now: call it when a broker was fenced. Any thread; does not block. */
-    public void look() {
+    public void check() {
         if (!isClosed) {
-            tasks.execute(this::lookNow);
+            tasks.execute(this::checkNow);
         }
     }
 
-    private void lookNow() {
+    private void checkNow() {
         if (isClosed) {
             return;
         }
@@ -128,27 +128,27 @@ public final class WalSealer implements AutoCloseable {
                 continue;
             }
             WalKey key = WalKey.of(wal);
-            Standing standing = owners.standing(wal.brokerId(), wal.registration());
-            if (standing == Standing.ALIVE) {
+            Status status = owners.status(wal.brokerId(), wal.registration());
+            if (status == Status.ALIVE) {
                 seenAlive.add(key);
-            } else if (standing != Standing.STARTING) {
+            } else if (status != Status.STARTING) {
                 open.add(key);
-                consider(wal, key, standing, alive, nowNs);
+                consider(wal, key, status, alive, nowNs);
             }
         }
         dead.entrySet().removeIf(entry -> !open.contains(entry.getKey()) && !entry.getValue().isBusy);
         seenAlive.removeIf(
-                key -> !open.contains(key) && owners.standing(key.brokerId(), key.registration()) != Standing.ALIVE);
+                key -> !open.contains(key) && owners.status(key.brokerId(), key.registration()) != Status.ALIVE);
         unsealed = open.size();
     }
 
-    private void consider(WalState wal, WalKey key, Standing standing, List<Integer> alive, long nowNs) {
+    private void consider(WalState wal, WalKey key, Status status, List<Integer> alive, long nowNs) {
         Dead known = dead.computeIfAbsent(key, unseen -> new Dead(nowNs));
         int turn = turn(key, alive);
         if (known.isBusy || turn < 0 || nowNs - known.notBeforeNs < 0) {
             return;
         }
-        long delayMs = turn * config.turnMs() + graceMs(key, standing);
+        long delayMs = turn * config.turnMs() + graceMs(key, status);
         if (nowNs - known.sinceNs >= TimeUnit.MILLISECONDS.toNanos(delayMs)) {
             seal(wal, key, known);
         }
@@ -164,8 +164,8 @@ public final class WalSealer implements AutoCloseable {
         return (int) Math.floorMod(place - first, (long) alive.size());
     }
 
-    private long graceMs(WalKey key, Standing standing) {
-        boolean isLapsed = switch (standing) {
+    private long graceMs(WalKey key, Status status) {
+        boolean isLapsed = switch (status) {
             case GONE, LAPSED -> true;
             case FENCED -> seenAlive.contains(key);
             case REPLACED_FENCED ->

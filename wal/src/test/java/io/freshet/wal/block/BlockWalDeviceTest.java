@@ -24,12 +24,12 @@ class BlockWalDeviceTest {
 
     private final MemoryBlockDevice device = new MemoryBlockDevice(Wals.SMALL_BYTES);
 
-    private BlockWalVerdict judge(byte[] image, BlockWalMark known) {
+    private BlockWalVerdict evaluate(byte[] image, BlockWalMark known) {
         FoundBlockWal found = BlockWalDevice.inspect(new MemoryBlockDevice(image), known);
-        return BlockWalCheck.judge(OWNER, new Known(known, true, known.word(), Past.KEPT), found, Set.of());
+        return BlockWalCheck.evaluate(OWNER, new Known(known, true, known.word(), Past.KEPT), found, Set.of());
     }
 
-    /** Returns when the lane has also told its end, which it does a moment after its last answer. */
+    /** Returns once the lane has also published its end LSN, which happens shortly after its last callback. */
     private static void append(BlockWal wal, int count) {
         List<Long> lsns = Wals.appendAll(wal, count, 300).stream()
                 .map(entry -> entry.lsn.join())
@@ -67,8 +67,8 @@ class BlockWalDeviceTest {
         }
         byte[] copy = device.image();
         BlockWalMark registered = BlockWalDevice.claim(device, OWNER, 0);
-        assertThat(judge(copy, registered)).isEqualTo(BlockWalVerdict.OLDER);
-        assertThat(judge(device.image(), registered)).isEqualTo(BlockWalVerdict.CONTINUE);
+        assertThat(evaluate(copy, registered)).isEqualTo(BlockWalVerdict.OLDER);
+        assertThat(evaluate(device.image(), registered)).isEqualTo(BlockWalVerdict.CONTINUE);
     }
 
     @Test
@@ -81,10 +81,10 @@ class BlockWalDeviceTest {
         BlockWalDevice.claim(device, OWNER, 0); // by a start that died before it registered
         MemoryBlockDevice other = new MemoryBlockDevice(copy);
         BlockWalMark registered = BlockWalDevice.claim(other, OWNER, first.generation() + 1);
-        assertThat(judge(device.image(), registered))
+        assertThat(evaluate(device.image(), registered))
                 .as("the WAL that was given up for its copy, and has been opened since it was registered")
                 .isEqualTo(BlockWalVerdict.OLDER);
-        assertThat(judge(other.image(), registered)).isEqualTo(BlockWalVerdict.CONTINUE);
+        assertThat(evaluate(other.image(), registered)).isEqualTo(BlockWalVerdict.CONTINUE);
     }
 
     @Test
@@ -94,17 +94,17 @@ class BlockWalDeviceTest {
             append(wal, 3);
             BlockWalMark early = wal.mark();
             byte[] copy = device.image();
-            assertThat(judge(copy, early)).isEqualTo(BlockWalVerdict.CONTINUE);
+            assertThat(evaluate(copy, early)).isEqualTo(BlockWalVerdict.CONTINUE);
             append(wal, 1);
             BlockWalMark late = wal.mark();
-            assertThat(judge(copy, late)).isEqualTo(BlockWalVerdict.OLDER);
-            assertThat(judge(device.image(), late)).isEqualTo(BlockWalVerdict.CONTINUE);
+            assertThat(evaluate(copy, late)).isEqualTo(BlockWalVerdict.OLDER);
+            assertThat(evaluate(device.image(), late)).isEqualTo(BlockWalVerdict.CONTINUE);
             for (int lap = 0; lap < 20; lap++) {
                 wal.trim(wal.endLsn()).join();
                 append(wal, 10);
-                assertThat(judge(device.image(), late)).isEqualTo(BlockWalVerdict.CONTINUE);
-                assertThat(judge(device.image(), wal.mark())).isEqualTo(BlockWalVerdict.CONTINUE);
-                assertThat(judge(copy, wal.mark())).isEqualTo(BlockWalVerdict.OLDER);
+                assertThat(evaluate(device.image(), late)).isEqualTo(BlockWalVerdict.CONTINUE);
+                assertThat(evaluate(device.image(), wal.mark())).isEqualTo(BlockWalVerdict.CONTINUE);
+                assertThat(evaluate(copy, wal.mark())).isEqualTo(BlockWalVerdict.OLDER);
             }
         }
     }
@@ -129,7 +129,7 @@ class BlockWalDeviceTest {
     }
 
     @Test
-    void aWalThatWasGivenUpIsNeverReadAgain() {
+    void aWalThatWasDiscardedIsNeverReadAgain() {
         BlockWalMark first = BlockWalDevice.format(device, OWNER, () -> 5);
         try (BlockWal wal = Wals.open(device)) {
             append(wal, 10);
@@ -142,7 +142,7 @@ class BlockWalDeviceTest {
     }
 
     @Test
-    void refusesToTakeSomethingElseForABlankDevice() {
+    void doesNotTakeSomethingElseForABlankDevice() {
         device.bytes[100] = 1;
         assertThatThrownBy(() -> BlockWalDevice.inspect(device, null))
                 .isInstanceOf(FreshetException.class)

@@ -62,7 +62,7 @@ class BlockWalTest {
     }
 
     @Test
-    void refusesARecordThatCanNeverFit() {
+    void rejectsARecordThatCanNeverFit() {
         try (BlockWal wal = Wals.open(new MemoryBlockDevice(Wals.SMALL_BYTES))) {
             TestEntry entry = new TestEntry(1, 0, 64 << 10);
             assertThatThrownBy(() -> wal.append(entry))
@@ -225,7 +225,7 @@ class BlockWalTest {
     }
 
     @Test
-    void refusesAnotherBrokersWal() {
+    void rejectsAnotherBrokersWal() {
         MemoryBlockDevice device = new MemoryBlockDevice(1 << 20);
         Wals.open(device).close();
         assertThatThrownBy(() -> BlockWal.open(BlockWalConfig.of(2), device, Wals.collect(List.of()), Wals.services()))

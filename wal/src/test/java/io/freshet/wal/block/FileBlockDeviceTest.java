@@ -41,7 +41,7 @@ class FileBlockDeviceTest {
     }
 
     @Test
-    void aFileCutShortIsRefused() throws Exception {
+    void aFileCutShortIsRejected() throws Exception {
         Path file = directory.resolve("wal");
         Wals.open(FileBlockDevice.open(file, SIZE_BYTES)).close();
         try (var channel = java.nio.channels.FileChannel.open(file, java.nio.file.StandardOpenOption.WRITE)) {
@@ -54,7 +54,7 @@ class FileBlockDeviceTest {
     }
 
     @Test
-    void aSecondOpeningIsRefused() throws Exception {
+    void aSecondOpeningIsRejected() throws Exception {
         Path file = directory.resolve("wal");
         try (FileBlockDevice first = FileBlockDevice.open(file, SIZE_BYTES)) {
             assertThat(first.sizeBytes()).isEqualTo(SIZE_BYTES);
@@ -103,7 +103,7 @@ class FileBlockDeviceTest {
         return output;
     }
 
-    /** Opens the file named by its argument in a process of its own and says how that went. */
+    /** Opens the file given as its argument in a separate process and reports the result. */
     static final class SecondOpener {
         private SecondOpener() {}
 

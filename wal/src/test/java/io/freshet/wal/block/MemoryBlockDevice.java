@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
-/** A device in memory whose writes and reads can be made to fail, tear, lie or wait. */
+/** An in-memory device whose writes and reads can be made to fail, tear, return false results or block. */
 final class MemoryBlockDevice implements BlockDevice {
     final byte[] bytes;
     private final Semaphore gate = new Semaphore(0);

@@ -37,7 +37,7 @@ class RestartAfterFailureTest {
     }
 
     private static BlockWal restart(MemoryBlockDevice device, BlockWal failed) {
-        return BlockWal.openAnew(Wals.CONFIG, device, failed, Wals.services());
+        return BlockWal.reopen(Wals.CONFIG, device, failed, Wals.services());
     }
 
     @Test

@@ -61,7 +61,7 @@ class StaleRecordTest {
     }
 
     @Test
-    void aSmallLastRecordDamagedBeforeALaterOpeningIsRefused() throws IOException {
+    void aSmallLastRecordDamagedBeforeALaterOpeningIsRejected() throws IOException {
         MemoryBlockDevice device = new MemoryBlockDevice(Wals.SMALL_BYTES);
         writeGroup(device, List.of(new TestEntry(1, 0, TO_BLOCK_END + 200), new TestEntry(1, 3, 100)));
         try (BlockWal wal = Wals.open(device)) {

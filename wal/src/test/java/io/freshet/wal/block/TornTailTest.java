@@ -131,8 +131,8 @@ class TornTailTest {
     }
 
     @Test
-    void aFlippedBitInAnEarlierGroupIsRefusedOrHarmless() throws IOException {
-        int refused = 0;
+    void aFlippedBitInAnEarlierGroupIsRejectedOrHarmless() throws IOException {
+        int rejected = 0;
         for (TestEntry.Seen seen : acknowledged) {
             int start = 8192 + (int) (seen.lsn() % (64 << 10)) - 64;
             int end = start + 64 + 56 + seen.payload().remaining();
@@ -140,14 +140,14 @@ class TornTailTest {
                 byte[] image = after.clone();
                 image[at] ^= (byte) (1 << at % 8);
                 assertCorrupt(image, seen.lsn());
-                refused++;
+                rejected++;
             }
         }
-        assertThat(refused).isGreaterThan(2000);
+        assertThat(rejected).isGreaterThan(2000);
     }
 
     @Test
-    void aZeroedBlockBeforeTheTailIsRefused() {
+    void aZeroedBlockBeforeTheTailIsRejected() {
         byte[] image = after.clone();
         int block = 8192 + (int) (acknowledged.get(1).lsn() % (64 << 10)) / 4096 * 4096;
         Arrays.fill(image, block, block + 4096, (byte) 0);
@@ -177,7 +177,7 @@ class TornTailTest {
     }
 
     @Test
-    void oneDamagedSuperblockDoesNoHarmAndTwoAreRefused() throws IOException {
+    void oneDamagedSuperblockDoesNoHarmAndTwoAreRejected() throws IOException {
         for (int at = 0; at < 8192; at += 5) {
             byte[] image = after.clone();
             image[at] ^= 0x10;
@@ -204,7 +204,7 @@ class TornTailTest {
     }
 
     @Test
-    void aWriteThatTheDeviceLostBehindALaterOneIsRefused() {
+    void aWriteThatTheDeviceLostBehindALaterOneIsRejected() {
         MemoryBlockDevice device = new MemoryBlockDevice(Wals.SMALL_BYTES);
         byte[] image;
         try (BlockWal wal = Wals.open(device)) {
@@ -218,7 +218,7 @@ class TornTailTest {
     }
 
     @Test
-    void aTailLostAfterACleanCloseIsRefused() {
+    void aTailLostAfterACleanCloseIsRejected() {
         MemoryBlockDevice device = new MemoryBlockDevice(Wals.SMALL_BYTES);
         TestEntry last;
         try (BlockWal wal = Wals.open(device)) {

@@ -34,7 +34,7 @@ class BatchPacerTest {
     }
 
     @Test
-    void aStoreSlowerThanTheTargetLeavesTheLeastAge() {
+    void aStoreSlowerThanTheTargetLeavesTheMinimumAge() {
         assertThat(delayMs(0, 0, false, 400)).isEqualTo(5);
     }
 
@@ -48,7 +48,7 @@ class BatchPacerTest {
     }
 
     @Test
-    void noBatchWaitsBeyondTheGreatestAge() {
+    void noBatchWaitsBeyondTheMaximumAge() {
         BatchPacer poor = new BatchPacer(new S3WalConfig.Batching(8 << 20, 5, 250, 100, 0.5, 1), 0);
         poor.closed(0);
         assertThat(poor.delayNs(0, 0, false, false, 0)).isEqualTo(250 * MS);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Slow, lost, refused and repeated requests of a single owner. */
+/** Tests slow, lost, rejected and duplicated requests of a single owner. */
 class S3WalFaultTest {
     private final SimCluster cluster = new SimCluster(4);
 
@@ -38,7 +38,7 @@ class S3WalFaultTest {
     }
 
     @Test
-    void aSlowPutIsHedgedAndTheSecondAnswersFirst() {
+    void aSlowPutIsHedgedAndTheSecondRespondsFirst() {
         Owner owner = warmOwner();
         boolean[] isFirst = {true};
         cluster.bucket.network = (op, key) -> {
@@ -72,7 +72,7 @@ class S3WalFaultTest {
         };
         long startMs = cluster.runtime.wallMs();
         SimEntry entry = owner.write(1, 30, "slow");
-        // hedge after 50 ms, refusal, whose it is for the store, its size, its bytes
+        // the hedge after 50 ms, then its rejection, the store's ownership check, the size lookup and the read
         assertThat(cluster.runtime.wallMs() - startMs).isEqualTo(50 + 4 * 20);
         assertThat(entry.isDurable()).isTrue();
         cluster.runtime.advance(10_000);
@@ -82,7 +82,7 @@ class S3WalFaultTest {
 
     /** The read-back still compares with the payload, whose memory may be another's as soon as it is given back. */
     @Test
-    void aPayloadIsKeptForAReadBackThatTheFirstPutsAnswerOvertakes() {
+    void aPayloadIsKeptForAReadBackThatTheFirstPutsResponseOvertakes() {
         Owner owner = warmOwner();
         boolean[] isFirst = {true};
         cluster.bucket.network = (op, key) -> {
@@ -103,7 +103,7 @@ class S3WalFaultTest {
     }
 
     @Test
-    void aPayloadIsKeptForAReadBackThatGoesOnWhenTheLaneIsGivenUp() {
+    void aPayloadIsKeptForAReadBackThatGoesOnWhenTheLaneIsAbandoned() {
         Owner owner = warmOwner();
         boolean[] isFirst = {true};
         cluster.bucket.network = (op, key) -> {
@@ -164,7 +164,7 @@ class S3WalFaultTest {
     }
 
     @Test
-    void lostRequestsAndLostAnswersAreRepeatedUntilTheSlotIsThere() {
+    void lostRequestsAndLostResponsesAreRepeatedUntilTheSlotIsThere() {
         Owner owner = cluster.open();
         int[] tries = {0};
         cluster.bucket.network = (op, key) -> {
@@ -203,13 +203,13 @@ class S3WalFaultTest {
     }
 
     @Test
-    void withdrawnRightsAndAMissingBucketOnlyDelay() {
+    void withdrawnPermissionsAndAMissingBucketOnlyDelay() {
         for (ErrorKind kind : List.of(ErrorKind.DENIED, ErrorKind.MISSING, ErrorKind.THROTTLED, ErrorKind.INTERNAL)) {
             SimCluster own = new SimCluster(5);
             SimRuntime.Host host = own.runtime.host();
-            boolean[] isRefusing = {false};
-            ObjectStore store = new RefusingStore(
-                    own.bucket.client(host), () -> isRefusing[0] ? new FreshetException(kind, "refused") : null);
+            boolean[] isRejecting = {false};
+            ObjectStore store = new RejectingStore(
+                    own.bucket.client(host), () -> isRejecting[0] ? new FreshetException(kind, "refused") : null);
             long epoch = own.quorum.register();
             S3Wal wal = own.runtime.await(S3Wal.open(
                     S3WalConfig.of(SimCluster.BROKER, epoch),
@@ -217,20 +217,20 @@ class S3WalFaultTest {
                     own.quorum.client(host, epoch),
                     new SimpleSlots(),
                     host.services(new SimpleMeterRegistry())));
-            isRefusing[0] = true;
+            isRejecting[0] = true;
             SimEntry entry = new SimEntry(1, 1, 0, "a");
             wal.append(entry);
             own.runtime.advance(3_600_000);
             assertThat(entry.lsn).isNotDone();
             assertThat(wal.stalledBy().orElseThrow().kind()).isEqualTo(kind);
-            isRefusing[0] = false;
+            isRejecting[0] = false;
             own.runtime.await(entry.lsn);
             assertThat(entry.isDurable()).isTrue();
         }
     }
 
     @Test
-    void aFullLaneNeitherRefusesNorSendsMoreThanItsBound() {
+    void aFullLaneNeitherRejectsNorSendsMoreThanItsBound() {
         cluster.settings = c -> new S3WalConfig(
                 c.brokerId(),
                 c.brokerEpoch(),
@@ -240,10 +240,10 @@ class S3WalFaultTest {
                 c.fenceRetentionMs());
         Owner owner = cluster.open();
         int[] inFlight = {0};
-        int[] most = {0};
+        int[] max = {0};
         cluster.bucket.network = (op, key) -> {
             if (op.equals("create")) {
-                most[0] = Math.max(most[0], ++inFlight[0]);
+                max[0] = Math.max(max[0], ++inFlight[0]);
                 cluster.runtime.schedule(1_000, () -> inFlight[0]--);
             }
             return Fate.after(500, 500);
@@ -259,7 +259,7 @@ class S3WalFaultTest {
         assertThat(cluster.bucket.requests("create")).isEqualTo(3);
         cluster.runtime.await(entries.get(39).lsn);
         assertThat(entries).allMatch(SimEntry::isDurable);
-        assertThat(most[0]).isEqualTo(3);
+        assertThat(max[0]).isEqualTo(3);
         assertThat(cluster.bucket.requests("create")).isEqualTo(20);
         assertThat(owner.wal().pendingBytes()).isZero();
     }

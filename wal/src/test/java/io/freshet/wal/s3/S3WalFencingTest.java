@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Owners that are taken over while they still have requests on their way, and crashes of those who take over. */
+/** Tests takeovers from owners that still have requests in flight, and crashes during a takeover. */
 class S3WalFencingTest {
     private SimCluster cluster = new SimCluster(2);
 
@@ -42,7 +42,7 @@ class S3WalFencingTest {
      */
     @Test
     void aLatePutOfAPausedOwnerNeitherLosesAnAcknowledgedRecordNorResurrectsAnother() {
-        // 1. epoch 1 acknowledges offset 0, has a put for offset 1 on its way, and stalls
+        // 1. epoch 1 acknowledges offset 0, has a put for offset 1 in flight, and stalls
         Owner first = cluster.open();
         first.write(1, 0, "acked-by-epoch1");
         delayPutOf(1, 1, 60_000);
@@ -86,7 +86,7 @@ class S3WalFencingTest {
     }
 
     @Test
-    void aSlotWhoseAnswerWasLostCountsAndMayBeAcknowledgedLater() {
+    void aSlotWhoseResponseWasLostCountsAndMayBeAcknowledgedLater() {
         Owner first = cluster.open();
         cluster.bucket.network = (op, key) -> op.equals("create") ? new Fate(10, 100, false, -1) : Fate.after(10, 10);
         SimEntry a = first.append(1, 0, "a");
@@ -213,7 +213,7 @@ class S3WalFencingTest {
     }
 
     @Test
-    void aFenceThatACrashedRecovererLeftIsTheEndEvenIfSlotsLieBehindIt() {
+    void aFenceThatACrashedRecovererLeftIsTheEndEvenIfSlotsAreStoredBehindIt() {
         cluster.settings = S3WalFencingTest::eager;
         Owner first = cluster.open();
         first.write(1, 0, "r0");

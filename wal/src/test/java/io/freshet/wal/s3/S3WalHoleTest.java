@@ -13,7 +13,7 @@ import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import org.junit.jupiter.api.Test;
 
-/** Slots that the bucket has lost from a WAL which nobody has sealed yet. */
+/** Tests the loss of slots from a WAL that is not yet sealed. */
 class S3WalHoleTest {
     private final SimCluster cluster = new SimCluster(6);
 
@@ -31,7 +31,7 @@ class S3WalHoleTest {
         owner.kill();
     }
 
-    private Owner refused() {
+    private Owner rejected() {
         Owner next = cluster.start();
         cluster.runtime.advance(60_000);
         assertThat(next.opening).isCompletedExceptionally();
@@ -66,18 +66,18 @@ class S3WalHoleTest {
         tenSlots();
         cluster.bucket.copy(key(4), "kept");
         cluster.bucket.remove(key(4));
-        refused().kill();
+        rejected().kill();
         cluster.bucket.copy("kept", key(4));
         assertThat(cluster.open().recoveredTexts()).hasSize(10).endsWith("r9");
     }
 
     /** What the command {@code end-wal} does. */
     @Test
-    void aFenceInTheHoleGivesUpWhatLiesBehindIt() {
+    void aFenceInTheHoleDiscardsWhatIsStoredBehindIt() {
         tenSlots();
         cluster.bucket.remove(key(4));
         cluster.bucket.remove(key(6));
-        refused().kill();
+        rejected().kill();
         SlotName name = new SlotName(new SlotKey(SimCluster.BROKER, 1, 4), 0, 0);
         cluster.runtime.await(cluster.bucket
                 .client(cluster.runtime.host())
@@ -95,7 +95,7 @@ class S3WalHoleTest {
         }
         second.kill();
         cluster.bucket.remove(key(9));
-        assertThatThrownBy(refused().opening::join).hasMessageContaining("'" + key(9) + "'");
+        assertThatThrownBy(rejected().opening::join).hasMessageContaining("'" + key(9) + "'");
     }
 
     /** A listing may pass a place before the slot lands there, and see others that came later. */
@@ -113,9 +113,9 @@ class S3WalHoleTest {
         assertThat(cluster.open().recoveredTexts()).hasSize(10).endsWith("r9");
     }
 
-    /** Slots of the version before say nothing of what was acknowledged; no setting allows more than 1000 on their way. */
+    /** Slots of the previous version do not record what was acknowledged, but no setting allows more than 1000 in flight. */
     @Test
-    void moreSlotsThanAnySettingAllowsAreNoneOnTheirWay() {
+    void moreSlotsThanAnySettingAllowsCannotBeInFlight() {
         cluster.slots = new SimpleSlots(false);
         cluster.settings = S3WalFencingTest::eager;
         Owner owner = cluster.open();
@@ -124,7 +124,7 @@ class S3WalHoleTest {
         }
         owner.kill();
         cluster.bucket.remove(key(1));
-        assertThatThrownBy(refused().opening::join).hasMessageContaining("'" + key(1) + "'");
+        assertThatThrownBy(rejected().opening::join).hasMessageContaining("'" + key(1) + "'");
         cluster.bucket.remove(key(1001));
         assertThat(cluster.open().recoveredTexts()).containsExactly("r0");
     }

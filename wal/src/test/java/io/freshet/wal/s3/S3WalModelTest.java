@@ -98,12 +98,12 @@ class S3WalModelTest {
 
         Fate fate(double loss) {
             long effectMs = random.nextInt(10) == 0 ? random.nextInt(3_000) : random.nextInt(40);
-            long answerMs = random.nextInt(20) == 0 ? random.nextInt(3_000) : random.nextInt(40);
+            long responseMs = random.nextInt(20) == 0 ? random.nextInt(3_000) : random.nextInt(40);
             long againMs = random.nextInt(20) == 0 ? random.nextInt(5_000) : -1;
             double drawn = random.nextDouble();
             return drawn < loss / 2
-                    ? new Fate(-1, answerMs, false, -1)
-                    : new Fate(effectMs, answerMs, drawn >= loss, againMs);
+                    ? new Fate(-1, responseMs, false, -1)
+                    : new Fate(effectMs, responseMs, drawn >= loss, againMs);
         }
 
         void run() {

@@ -130,7 +130,7 @@ class S3WalPaceTest {
     }
 
     @Test
-    void aFewAppendsASecondAreAnsweredAsFastAsTheStore() {
+    void aFewAppendsASecondAreServedAsFastAsTheStore() {
         Pace pace = measure(2 * 4096 / 1e6, 60, S3WalConfig.Batching.DEFAULT);
         assertThat(pace.p50Ms).isLessThan(60);
         assertThat(pace.putsPerSecond).isBetween(1.9, 2.3);

@@ -106,7 +106,7 @@ class S3WalTest {
     }
 
     @Test
-    void acknowledgementsKeepSlotOrderHoweverAnswersArrive() {
+    void acknowledgementsKeepSlotOrderHoweverResponsesArrive() {
         cluster.settings = c -> new S3WalConfig(
                 c.brokerId(),
                 c.brokerEpoch(),
@@ -115,8 +115,8 @@ class S3WalTest {
                 c.capacityBytes(),
                 c.fenceRetentionMs());
         Owner owner = cluster.open();
-        List<Long> answerMs = new ArrayList<>(List.of(500L, 400L, 300L, 200L, 100L));
-        cluster.bucket.network = (op, key) -> Fate.after(10, answerMs.isEmpty() ? 10 : answerMs.remove(0));
+        List<Long> responseMs = new ArrayList<>(List.of(500L, 400L, 300L, 200L, 100L));
+        cluster.bucket.network = (op, key) -> Fate.after(10, responseMs.isEmpty() ? 10 : responseMs.remove(0));
         List<String> acknowledged = new ArrayList<>();
         List<SimEntry> entries = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -162,7 +162,7 @@ class S3WalTest {
     }
 
     @Test
-    void trimTellsTheQuorumFirstThenDeletes() {
+    void trimNotifiesTheQuorumFirstThenDeletes() {
         Owner owner = cluster.open();
         for (int i = 0; i < 5; i++) {
             owner.write(1, i, "r" + i);
@@ -185,7 +185,7 @@ class S3WalTest {
     }
 
     @Test
-    void trimBeyondTheEndIsRefused() {
+    void trimBeyondTheEndIsRejected() {
         Owner owner = cluster.open();
         owner.write(1, 0, "a");
         CompletableFuture<Void> trim = owner.wal().trim(2);
@@ -221,7 +221,7 @@ class S3WalTest {
     }
 
     @Test
-    void closeGivesUpOnAStoreThatDoesNotAnswer() {
+    void closeAbandonsAStoreThatDoesNotRespond() {
         Owner owner = cluster.open();
         cluster.bucket.network = (op, key) -> new Fate(-1, 10, false, -1);
         SimEntry entry = owner.append(1, 0, "a");
@@ -230,7 +230,7 @@ class S3WalTest {
     }
 
     @Test
-    void anOversizedRecordIsRefusedAndNotHandedOver() {
+    void anOversizedRecordIsRejectedAndNotHandedOver() {
         Owner owner = cluster.open();
         SimEntry entry = new SimEntry(1, 1, 0, "x", new byte[0]);
         assertThatThrownBy(() -> owner.wal().append(entry)).hasMessageContaining("outside the range 1..");

@@ -66,7 +66,7 @@ class S3WalWritersTest {
         owner.wal().append(entry);
     }
 
-    /** A producer with requests of {@code batches} batches; each is followed by the next when it is answered. */
+    /** A producer with requests of {@code batches} batches that sends a new request for each response. */
     private void closedLoop(int requests, int batches) {
         for (int i = 0; i < requests; i++) {
             cluster.runtime.schedule(i, () -> request(batches));
@@ -95,7 +95,7 @@ class S3WalWritersTest {
         }
     }
 
-    /** Records of {@code bytes} every {@code everyMs} on average, whatever is answered. */
+    /** Sends records of {@code bytes} every {@code everyMs} on average, regardless of responses. */
     private void openLoop(double everyMs, int bytes, boolean isRegular) {
         double nextMs = isRegular ? everyMs : -everyMs * Math.log(1 - random.nextDouble());
         carriedMs += nextMs;
@@ -139,7 +139,7 @@ class S3WalWritersTest {
 
     /** Kafka's default producer: five requests of a batch for each of eight partitions, 640 KiB, 1638 of which are a GiB. */
     @Test
-    void producersThatWaitForAnswersGetThemAtThePriceOfWaiting() {
+    void producersThatWaitForResponsesGetThemAtThePriceOfWaiting() {
         closedLoop(5, 8);
         measure(5);
         Pace one = measure(60);
@@ -178,7 +178,7 @@ class S3WalWritersTest {
     /** The budget and what hedges add. Within it a load of fewer than four records a second has a slot for each. */
     @ParameterizedTest
     @ValueSource(doubles = {200, 150, 120, 90, 60, 40, 20, 5, 1})
-    void aSteadyLoadThatDoesNotWaitForAnswersCostsItsBudget(double everyMs) {
+    void aSteadyLoadThatDoesNotWaitForResponsesCostsItsBudget(double everyMs) {
         for (boolean isRegular : new boolean[] {true, false}) {
             S3WalWritersTest lane = lane();
             lane.openLoop(everyMs, 1000, isRegular);
@@ -203,7 +203,7 @@ class S3WalWritersTest {
 
     /** Half of the writers end: the others are not held up for long. */
     @Test
-    void writersThatAreLeftAloneAreAnsweredSoonAgain() {
+    void writersThatAreLeftAloneAreServedSoonAgain() {
         closedLoop(5, 8);
         closedLoop(5, 8);
         measure(10);
@@ -214,7 +214,7 @@ class S3WalWritersTest {
     }
 
     @Test
-    void aBurstAfterAPauseIsAnsweredAtOnce() {
+    void aBurstAfterAPauseIsServedAtOnce() {
         closedLoop(5, 8);
         measure(5);
         leaving = 5;

@@ -27,23 +27,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A bucket in virtual time. Each request of a client goes through a {@link Network}, which says when it takes effect and when, if
- * ever, its answer arrives; effects of requests on their way happen even if the client dies.
+ * A bucket in virtual time. Each client request passes through a {@link Network}, which determines when it takes effect and when, if ever,
+ * its response arrives. In-flight requests take effect even if the client dies.
  */
 final class SimBucket {
     private record Stored(byte[] bytes, String nonce, long modifiedAtMs) {}
 
     /**
-     * What becomes of one request.
+     * The outcome of one request.
      *
      * @param effectMs when it takes effect; negative: never
-     * @param answerMs how long after that the answer (or the failure) arrives
-     * @param isAnswered false: the client gets UNAVAILABLE instead of the answer
+     * @param responseMs how long after that the response (or the failure) arrives
+     * @param hasResponse false: the client gets UNAVAILABLE instead of the response
      * @param againMs when a duplicate takes effect; negative: there is none
      */
-    record Fate(long effectMs, long answerMs, boolean isAnswered, long againMs) {
-        static Fate after(long effectMs, long answerMs) {
-            return new Fate(effectMs, answerMs, true, -1);
+    record Fate(long effectMs, long responseMs, boolean hasResponse, long againMs) {
+        static Fate after(long effectMs, long responseMs) {
+            return new Fate(effectMs, responseMs, true, -1);
         }
     }
 
@@ -114,14 +114,14 @@ final class SimBucket {
         }
 
         private <T> CompletableFuture<T> request(String op, String key, Supplier<T> effect) {
-            CompletableFuture<T> answer = new CompletableFuture<>();
+            CompletableFuture<T> response = new CompletableFuture<>();
             if (host.isDead()) {
-                return answer;
+                return response;
             }
             requests.merge(op, 1, Integer::sum);
             Fate fate = network.next(op, key);
             if (host.isDead()) {
-                return answer;
+                return response;
             }
             if (fate.againMs >= 0) {
                 runtime.schedule(fate.againMs, () -> {
@@ -132,28 +132,28 @@ final class SimBucket {
             }
             if (fate.effectMs < 0) {
                 runtime.schedule(
-                        fate.answerMs, () -> host.run(() -> answer.completeExceptionally(unavailable(op, key))));
-                return answer;
+                        fate.responseMs, () -> host.run(() -> response.completeExceptionally(unavailable(op, key))));
+                return response;
             }
             runtime.schedule(fate.effectMs, () -> {
                 CompletableFuture<T> outcome = outcome(effect);
                 runtime.schedule(
-                        fate.answerMs,
+                        fate.responseMs,
                         () -> host.run(() -> {
-                            if (!fate.isAnswered) {
-                                answer.completeExceptionally(unavailable(op, key));
+                            if (!fate.hasResponse) {
+                                response.completeExceptionally(unavailable(op, key));
                             } else {
                                 outcome.whenComplete((value, error) -> {
                                     if (error == null) {
-                                        answer.complete(value);
+                                        response.complete(value);
                                     } else {
-                                        answer.completeExceptionally(FreshetException.unwrap(error));
+                                        response.completeExceptionally(FreshetException.unwrap(error));
                                     }
                                 });
                             }
                         }));
             });
-            return answer;
+            return response;
         }
 
         private <T> CompletableFuture<T> outcome(Supplier<T> effect) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One record of one stream. Its payload is wiped as soon as nobody may read it any more. */
+/** One record of one stream. Its payload is wiped as soon as it may no longer be read. */
 final class SimEntry implements WalEntry {
     private static final byte[] WIPED = "#".repeat(4096).getBytes(StandardCharsets.UTF_8);
 

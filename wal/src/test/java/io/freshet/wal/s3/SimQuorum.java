@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The quorum's knowledge of WALs in virtual time. As the real one it refuses a registration that is not the newest of its broker only when that
- * opens a WAL, or trims an open one.
+ * The quorum's WAL state in virtual time. Like the real quorum, it rejects a stale registration only when that registration opens a WAL or
+ * trims an open one.
  */
 final class SimQuorum {
     private final SimRuntime runtime;
@@ -51,7 +51,7 @@ final class SimQuorum {
         return Objects.requireNonNull(seals.get(epoch));
     }
 
-    /** Somebody says that all of a sealed WAL is uploaded. */
+    /** Marks a sealed WAL as completely uploaded. */
     void free(long epoch) {
         WalState state = Objects.requireNonNull(wals.get(epoch));
         wals.put(epoch, new WalState(state.brokerId(), epoch, state.sealedEndSlot(), state.sealedEndSlot()));
@@ -91,21 +91,21 @@ final class SimQuorum {
         }
 
         private <T> CompletableFuture<T> command(String op, Supplier<T> effect) {
-            CompletableFuture<T> answer = new CompletableFuture<>();
+            CompletableFuture<T> response = new CompletableFuture<>();
             if (host.isDead()) {
-                return answer;
+                return response;
             }
             commands++;
             SimBucket.Fate fate = network.next(op, "");
             if (host.isDead()) {
-                return answer;
+                return response;
             }
             if (fate.effectMs() < 0) {
                 runtime.schedule(
-                        fate.answerMs(),
-                        () -> host.run(() -> answer.completeExceptionally(
+                        fate.responseMs(),
+                        () -> host.run(() -> response.completeExceptionally(
                                 new FreshetException(ErrorKind.UNAVAILABLE, "Simulated: no leader"))));
-                return answer;
+                return response;
             }
             runtime.schedule(fate.effectMs(), () -> {
                 CompletableFuture<T> outcome = new CompletableFuture<>();
@@ -115,23 +115,23 @@ final class SimQuorum {
                     outcome.completeExceptionally(e);
                 }
                 runtime.schedule(
-                        fate.answerMs(),
+                        fate.responseMs(),
                         () -> host.run(() -> {
-                            if (!fate.isAnswered()) {
-                                answer.completeExceptionally(
+                            if (!fate.hasResponse()) {
+                                response.completeExceptionally(
                                         new FreshetException(ErrorKind.INDETERMINATE, "Simulated: answer lost"));
                                 return;
                             }
                             outcome.whenComplete((value, error) -> {
                                 if (error == null) {
-                                    answer.complete(value);
+                                    response.complete(value);
                                 } else {
-                                    answer.completeExceptionally(error);
+                                    response.completeExceptionally(error);
                                 }
                             });
                         }));
             });
-            return answer;
+            return response;
         }
 
         @Override

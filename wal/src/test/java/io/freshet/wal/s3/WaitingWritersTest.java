@@ -13,12 +13,12 @@ class WaitingWritersTest {
     private long nowMs = 10_000;
     private int entryBytes = 100;
 
-    /** A batch that was open for so long became a slot, which was answered 40 ms later; {@code newBytes} came meanwhile. */
+    /** Simulates a batch of the given age that becomes a slot and completes 40 ms later, while {@code newBytes} arrive. */
     private void slot(long ageMs, long sizeBytes, long newBytes) {
         nowMs += ageMs;
         writers.closed(nowMs * MS, (nowMs - ageMs) * MS, sizeBytes, entries(sizeBytes));
         nowMs += 40;
-        writers.answered(nowMs * MS, newBytes, entries(newBytes));
+        writers.onResponse(nowMs * MS, newBytes, entries(newBytes));
     }
 
     private int entries(long sizeBytes) {
@@ -63,7 +63,7 @@ class WaitingWritersTest {
     }
 
     @Test
-    void bytesThatComeBeforeTheAnswerTellThatNobodyWaitsForIt() {
+    void bytesThatComeBeforeTheResponseShowThatNobodyWaitsForIt() {
         slot(200, 1000, 0);
         slot(200, 1000, 150);
         assertThat(delayMs(1000, 100)).isEqualTo(-1);

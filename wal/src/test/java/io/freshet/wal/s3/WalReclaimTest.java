@@ -95,7 +95,7 @@ class WalReclaimTest {
     }
 
     @Test
-    void aProcessThatStartsBeginsToCountAnew() {
+    void aProcessThatStartsBeginsToCountAgain() {
         fencedSleeper();
         cluster.runtime.advance(2 * RETENTION_MS);
         SimRuntime.Host first = cluster.runtime.host();

@@ -33,7 +33,7 @@ const headerName = (header) => `${header.name}${header.isNameCut ? CUT : ""}`;
 const omitted = (row) => (row.omittedHeaders > 0 ? [`${plural(row.omittedHeaders, "more header")} not shown`] : []);
 const ms = (local) => (local ? new Date(local).getTime() : "");
 
-/** A search that can go on: asks page by page until there is enough, nothing is left, or somebody stops it. */
+/** A resumable search that requests pages until it has enough records, reaches the end, or is stopped. */
 function useSearch(topic) {
   const [state, setState] = useState({
     rows: [],

@@ -18,7 +18,7 @@ function editable(raw, decoded) {
 const sent = ({ kind, content, schemaId }) =>
   kind === "null" ? null : kind === "text" ? { text: content, schemaId } : { base64: content };
 
-/** The record as it is: its bytes, and as text where a schema says that it is one. */
+/** Loads the unmodified record: its bytes, and its text where a schema defines it as text. */
 async function whole(topic, row) {
   const path = (raw) =>
     url(`topics/${encodeURIComponent(topic)}/records`, {

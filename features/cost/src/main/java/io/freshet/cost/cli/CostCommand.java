@@ -2,10 +2,10 @@
 package io.freshet.cost.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.http.NodePage;
-import io.freshet.command.local.Fleet;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.http.NodeEndpoint;
+import io.freshet.command.local.LocalCluster;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.cost.CostReport;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class CostCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(
             names = "--http",
@@ -39,7 +39,7 @@ public final class CostCommand implements Callable<Integer> {
     Path data;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Option(
             names = "--top",
@@ -54,7 +54,7 @@ public final class CostCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodePage page = NodePage.get("/api/cost", Fleet.httpAddresses(http, data), login);
+        NodeEndpoint page = NodeEndpoint.get("/api/cost", LocalCluster.httpAddresses(http, data), authentication);
         CostText.lines(page.as(CostReport.class), Math.max(0, top)).forEach(print::text);
         print.json(page.as(JsonNode.class));
         return 0;

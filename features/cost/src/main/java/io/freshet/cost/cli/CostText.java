@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** What {@code freshet cost} prints for people. */
 final class CostText {
-    private static final int MOST_SAVINGS = 10;
+    private static final int MAX_SAVINGS = 10;
     private static final int HOUR_SECONDS = 3600;
     private static final int MINUTE_SECONDS = 60;
 
@@ -152,7 +152,7 @@ final class CostText {
                                         topic.savings().stream().map(saving -> new Found(topic.topic(), saving))))
                 .sorted(Comparator.comparingDouble((Found found) -> found.saving.perMonth())
                         .reversed())
-                .limit(MOST_SAVINGS)
+                .limit(MAX_SAVINGS)
                 .toList();
         if (!savings.isEmpty()) {
             lines.add("");

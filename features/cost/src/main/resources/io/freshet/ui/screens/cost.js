@@ -14,7 +14,7 @@ function money(currency) {
   return (amount) => (amount > 0 && amount < 0.01 ? `< ${format.format(0.01)}` : format.format(amount));
 }
 
-/** Of the whole cluster and of its topics, the greatest first. */
+/** Savings for the cluster and its topics, largest first. */
 function Savings({ report, amount }) {
   const savings = [
     ...report.savings.map((saving) => ({ ...saving, topic: null })),

@@ -122,7 +122,7 @@ class CostTextTest {
     }
 
     @Test
-    void shortMeasurementsAndSilentBrokersAreSaidAndNamesDoNotSteerTheTerminal() {
+    void shortMeasurementsAndSilentBrokersAreReportedAndNamesDoNotSteerTheTerminal() {
         assertThat(CostText.lines(report(60, List.of(2, 3)), 9))
                 .contains(
                         "The measurement period is short: check again after an hour of typical traffic",

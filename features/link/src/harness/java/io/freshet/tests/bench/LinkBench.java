@@ -204,7 +204,7 @@ public final class LinkBench {
                 .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
                 .setTopics(List.of(wanted));
         try (DirectConnection connection = new DirectConnection(target.bootstrap(), Duration.ofSeconds(30))) {
-            var response = (ListOffsetsResponseData) connection.ask(ApiKeys.LIST_OFFSETS, (short) 5, request);
+            var response = (ListOffsetsResponseData) connection.sendRequest(ApiKeys.LIST_OFFSETS, (short) 5, request);
             var ends = response.topics().get(0).partitions().stream()
                     .mapToLong(end -> end.offset())
                     .summaryStatistics();

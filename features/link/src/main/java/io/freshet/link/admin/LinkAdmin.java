@@ -11,7 +11,7 @@ import io.freshet.link.forward.ProducerIdRanges;
 import io.freshet.link.schemas.SealedRegistries;
 import io.freshet.link.schemas.SourceRegistries;
 import io.freshet.link.source.KeyExchange;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
@@ -30,12 +30,12 @@ final class LinkAdmin {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final LinkContext context;
-    private final Sealing sealing;
+    private final SettingsCipher sealing;
     private final KeyExchange keys;
     private final SourceRegistries registries;
     private volatile String creating = "";
 
-    LinkAdmin(LinkContext context, Sealing sealing, KeyExchange keys, SourceRegistries registries) {
+    LinkAdmin(LinkContext context, SettingsCipher sealing, KeyExchange keys, SourceRegistries registries) {
         this.context = context;
         this.sealing = sealing;
         this.keys = keys;

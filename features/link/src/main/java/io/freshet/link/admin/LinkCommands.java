@@ -4,11 +4,11 @@ package io.freshet.link.admin;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
-import io.freshet.broker.api.Audit;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
@@ -23,7 +23,7 @@ import io.freshet.link.cutover.Gate;
 import io.freshet.link.follow.SourceUsers;
 import io.freshet.link.schemas.SourceRegistries;
 import io.freshet.link.source.KeyExchange;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Links;
@@ -45,7 +45,7 @@ public final class LinkCommands implements LinkPart {
 
     private final LinkContext context;
     private final KeyExchange keys;
-    private final LinkUpkeep upkeep;
+    private final LinkMaintenance maintenance;
     private final ExecutorService changes = Threads.pool("freshet-link-commands", 4, 16);
 
     /** Separate, so that those who may only describe the cluster cannot delay a switch. */
@@ -53,11 +53,11 @@ public final class LinkCommands implements LinkPart {
 
     private volatile Scheduler.Cancellable ticks = () -> {};
 
-    public LinkCommands(LinkContext context, Sealing sealing, SourceRegistries registries, Cutover cutover) {
+    public LinkCommands(LinkContext context, SettingsCipher sealing, SourceRegistries registries, Cutover cutover) {
         this.context = context;
         keys = new KeyExchange(context.broker(), sealing.keys());
         LinkAdmin admin = new LinkAdmin(context, sealing, keys, registries);
-        upkeep = new LinkUpkeep(context, admin, keys);
+        maintenance = new LinkMaintenance(context, admin, keys);
         move("check", cutover::check);
         move("switch", cutover::switchOver);
         move("return", cutover::returnToSource);
@@ -67,12 +67,12 @@ public final class LinkCommands implements LinkPart {
         change("add", LinkRequests.Add.class, (caller, request) -> admin.add(request));
         context.broker()
                 .endpoints()
-                .questions()
+                .peerRequests()
                 .addCommand(
                         LinkRequests.subject("users"),
                         ALTER,
-                        (caller, question) ->
-                                CompletableFuture.supplyAsync(() -> importUsers(caller, question), changes));
+                        (caller, request) ->
+                                CompletableFuture.supplyAsync(() -> importUsers(caller, request), changes));
         change(
                 "delete",
                 LinkRequests.Delete.class,
@@ -94,12 +94,12 @@ public final class LinkCommands implements LinkPart {
         }
         context.broker()
                 .endpoints()
-                .questions()
+                .peerRequests()
                 .addCommand(
                         LinkRequests.subject("status"),
                         DESCRIBE,
-                        (caller, question) -> CompletableFuture.supplyAsync(
-                                () -> status(caller, LinkRequests.decode(question, LinkRequests.Status.class)), reads));
+                        (caller, request) -> CompletableFuture.supplyAsync(
+                                () -> status(caller, LinkRequests.decode(request, LinkRequests.Status.class)), reads));
         context.broker()
                 .endpoints()
                 .http()
@@ -112,40 +112,42 @@ public final class LinkCommands implements LinkPart {
                                         report(
                                                 context.store().current().all(),
                                                 new LinkReports.View(
-                                                        call.viewer()::seesTopic, call.viewer()::seesGroup, false))),
+                                                        call.permissions()::seesTopic,
+                                                        call.permissions()::seesGroup,
+                                                        false))),
                                 reads));
     }
 
     private <T> void change(String command, Class<T> type, BiFunction<Caller, T, Changed> action) {
         context.broker()
                 .endpoints()
-                .questions()
+                .peerRequests()
                 .addCommand(
                         LinkRequests.subject(command),
                         ALTER,
-                        (caller, question) -> CompletableFuture.supplyAsync(
+                        (caller, peerRequest) -> CompletableFuture.supplyAsync(
                                 () -> {
-                                    T request = LinkRequests.decode(question, type);
+                                    T request = LinkRequests.decode(peerRequest, type);
                                     Changed changed = action.apply(caller, request);
-                                    Audit.changed(caller, "ran link " + command + " with " + request);
+                                    AuditLog.changed(caller, "ran link " + command + " with " + request);
                                     return changed;
                                 },
                                 changes));
     }
 
-    private SourceUsers.Imported importUsers(Caller caller, Question question) {
+    private SourceUsers.Imported importUsers(Caller caller, PeerRequest request) {
         SourceUsers.Imported result =
-                LinkRequests.decode(question, SourceUsers.class).importInto(context.broker());
-        result.imported().forEach(user -> Audit.changed(caller, "imported the SCRAM credentials of user " + user));
+                LinkRequests.decode(request, SourceUsers.class).importInto(context.broker());
+        result.imported().forEach(user -> AuditLog.changed(caller, "imported the SCRAM credentials of user " + user));
         return result;
     }
 
     private void move(String command, Function<CutoverRequest, CompletableFuture<CutoverResult>> action) {
         context.broker()
                 .endpoints()
-                .questions()
-                .addCommand(LinkRequests.subject(command), ALTER, (caller, question) -> {
-                    LinkRequests.Move request = LinkRequests.decode(question, LinkRequests.Move.class);
+                .peerRequests()
+                .addCommand(LinkRequests.subject(command), ALTER, (caller, peerRequest) -> {
+                    LinkRequests.Move request = LinkRequests.decode(peerRequest, LinkRequests.Move.class);
                     return CompletableFuture.supplyAsync(() -> resolve(request), changes)
                             .thenCompose(action)
                             .whenComplete((result, error) -> {
@@ -153,7 +155,7 @@ public final class LinkCommands implements LinkPart {
                                         && FreshetException.of(error).kind() == ErrorKind.INDETERMINATE;
                                 if (!command.equals("check")
                                         && (isUnknown || (result != null && hasChanged(command, result)))) {
-                                    Audit.changed(
+                                    AuditLog.changed(
                                             caller,
                                             "ran link " + command + " with " + request
                                                     + (result == null
@@ -194,19 +196,20 @@ public final class LinkCommands implements LinkPart {
     private LinkReport.All status(Caller caller, LinkRequests.Status request) {
         Patterns.requireAtMost(MAX_STATUS_PATTERNS, request.topics());
         Predicate<String> isSelected = Patterns.anyOf(request.topics());
-        Rights rights = context.broker().endpoints().rights();
+        Permissions permissions = context.broker().endpoints().permissions();
         Links links = context.store().current();
         String name = request.link();
         if (name != null && links.link(name).isEmpty()) {
             links = LinkAdmin.latest(context);
         }
         // Those who may switch topics must see them.
-        boolean seesAll = rights.shows(caller, ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        boolean seesAll = permissions.shows(caller, ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         return report(
                 name == null ? links.all() : List.of(links.require(name)),
                 new LinkReports.View(
-                        isSelected.and(topic -> seesAll || rights.shows(caller, DESCRIBE, ResourceType.TOPIC, topic)),
-                        group -> seesAll || rights.shows(caller, DESCRIBE, ResourceType.GROUP, group),
+                        isSelected.and(
+                                topic -> seesAll || permissions.shows(caller, DESCRIBE, ResourceType.TOPIC, topic)),
+                        group -> seesAll || permissions.shows(caller, DESCRIBE, ResourceType.GROUP, group),
                         seesAll));
     }
 
@@ -216,13 +219,16 @@ public final class LinkCommands implements LinkPart {
 
     @Override
     public void onServing() {
-        ticks = context.broker().services().scheduler().scheduleRepeatedly(LinkUpkeep.PERIOD_MS, upkeep::tick);
+        ticks = context.broker()
+                .services()
+                .scheduler()
+                .scheduleRepeatedly(LinkMaintenance.PERIOD_MS, maintenance::tick);
     }
 
     @Override
     public void close() {
         ticks.cancel();
-        upkeep.close();
+        maintenance.close();
         for (ExecutorService pool : List.of(changes, reads)) {
             pool.shutdownNow();
             Threads.stop(pool, Duration.ofSeconds(5));

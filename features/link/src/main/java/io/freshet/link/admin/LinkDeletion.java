@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.admin;
 
-import io.freshet.broker.api.Audit;
+import io.freshet.broker.api.AuditLog;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.context.LinkContext;
@@ -173,7 +173,7 @@ record LinkDeletion(
                 topic -> !context.broker().config().kafka().getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG),
                 ErrorKind.INVALID,
                 "cannot be deleted while delete.topic.enable is false");
-        Predicate<String> mayDelete = context.broker().endpoints().rights().topics(caller, AclOperation.DELETE);
+        Predicate<String> mayDelete = context.broker().endpoints().permissions().topics(caller, AclOperation.DELETE);
         reject(
                 copies,
                 topic -> !mayDelete.test(topic.name()),
@@ -205,7 +205,7 @@ record LinkDeletion(
                     ErrorKind.UNAVAILABLE,
                     "Failed to delete topic " + topicName + ": " + error.messageWithFallback() + "; retry the command");
         }
-        Audit.changed(caller, "deleted topic " + topicName + " with id " + topic.id());
+        AuditLog.changed(caller, "deleted topic " + topicName + " with id " + topic.id());
     }
 
     private static String list(List<String> names) {

@@ -90,11 +90,11 @@ record LinkReports(LinkContext context) {
     }
 
     LinkReport now(Link link, View view) {
-        var copies = new CopyStatuses(context).ask(link.name());
-        var feeds = new FeedStatuses(context).ask(link.name());
-        var writes = new WriteStatuses(context).ask(link.name());
-        var following = new FollowStatuses(context).ask(link.name()).exceptionally(LinkReports::unavailable);
-        var registry = SchemaStatus.ask(context.broker(), link);
+        var copies = new CopyStatuses(context).query(link.name());
+        var feeds = new FeedStatuses(context).query(link.name());
+        var writes = new WriteStatuses(context).query(link.name());
+        var following = new FollowStatuses(context).query(link.name()).exceptionally(LinkReports::unavailable);
+        var registry = SchemaStatus.query(context.broker(), link);
         Map<String, TopicSummary> summaries = new TreeMap<>();
         for (LinkedTopic topic : context.store().current().topicsOf(link.name())) {
             TopicImage image = context.broker().metadata().image().topics().getTopic(topic.name());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.admin;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.cutover.Gate;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
@@ -79,17 +79,17 @@ public final class LinkRequests {
     /** The result of a change. */
     public record Changed(String link, String sourceClusterId, String message, List<String> topics) {}
 
-    public static Question encode(String command, Object arguments) {
-        return new Question(
-                subject(command), Map.of(ARGUMENTS, new String(Question.encode(arguments), StandardCharsets.UTF_8)));
+    public static PeerRequest encode(String command, Object arguments) {
+        return new PeerRequest(
+                subject(command), Map.of(ARGUMENTS, new String(PeerRequest.encode(arguments), StandardCharsets.UTF_8)));
     }
 
     static String subject(String command) {
         return "link " + command;
     }
 
-    static <T> T decode(Question question, Class<T> type) {
-        return Question.decode(
-                StandardCharsets.UTF_8.encode(question.parameters().getOrDefault(ARGUMENTS, "")), type);
+    static <T> T decode(PeerRequest request, Class<T> type) {
+        return PeerRequest.decode(
+                StandardCharsets.UTF_8.encode(request.parameters().getOrDefault(ARGUMENTS, "")), type);
     }
 }

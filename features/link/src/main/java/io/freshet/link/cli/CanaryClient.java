@@ -2,7 +2,7 @@
 package io.freshet.link.cli;
 
 import io.freshet.command.client.ClientErrors;
-import io.freshet.command.rehearsal.Patience;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -31,7 +31,7 @@ abstract sealed class CanaryClient {
 
     final String topic;
     private final String name;
-    private final Patience patience;
+    private final Waiter waiter;
 
     /** What was acknowledged or read, in that order. Guarded by itself. */
     private final List<Entry> entries = new ArrayList<>();
@@ -48,8 +48,8 @@ abstract sealed class CanaryClient {
         }
     }
 
-    CanaryClient(String name, String topic, Patience patience) {
-        this.patience = patience;
+    CanaryClient(String name, String topic, Waiter waiter) {
+        this.waiter = waiter;
         this.name = name;
         this.topic = topic;
     }
@@ -92,7 +92,7 @@ abstract sealed class CanaryClient {
     }
 
     private void await(CompletableFuture<?> future) {
-        patience.await("the " + name + " has made no progress", future::isDone);
+        waiter.await("the " + name + " has made no progress", future::isDone);
         try {
             Waiting.on("a response", TIMEOUT, future);
         } catch (FreshetException e) {
@@ -135,8 +135,8 @@ abstract sealed class CanaryClient {
         private final AtomicLong longestWaitMs = new AtomicLong();
         private long nextValue;
 
-        Producer(String topic, long id, Patience patience) {
-            super("producer", topic, patience);
+        Producer(String topic, long id, Waiter waiter) {
+            super("producer", topic, waiter);
             this.id = id;
         }
 
@@ -188,8 +188,8 @@ abstract sealed class CanaryClient {
 
     /** The only member of a group that has the topic's name. It commits after each poll. */
     static final class Group extends CanaryClient {
-        Group(String topic, Patience patience) {
-            super("consumer group", topic, patience);
+        Group(String topic, Waiter waiter) {
+            super("consumer group", topic, waiter);
         }
 
         @Override

@@ -117,7 +117,7 @@ final class CanaryResources implements AutoCloseable {
                     new LinkRequests.Move(name, List.of(), 0, Set.of(Gate.WAY_BACK, Gate.TOPICS, Gate.GROUPS), false),
                     CutoverResult.class);
         } catch (FreshetException e) {
-            // The link has no topic yet, or the deletion fails too and says why.
+            // Either the link has no topic yet, or the deletion also fails and reports the cause.
         }
         run(
                 "delete",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
@@ -34,7 +34,7 @@ abstract class ChangeCommand implements Callable<Integer> {
     LinkOptions cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     abstract Object request();
 

@@ -4,7 +4,7 @@ package io.freshet.link.cli;
 import io.freshet.command.rehearsal.ClusterAdmin;
 import io.freshet.command.rehearsal.KillCommand;
 import io.freshet.command.rehearsal.Outcome;
-import io.freshet.command.rehearsal.Patience;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.admin.LinkRequests;
@@ -32,20 +32,20 @@ final class LinkRehearsal implements AutoCloseable {
     private final Map<String, Object> freshet;
     private final Map<String, Object> source;
     private final ClusterAdmin admin;
-    private final Patience patience;
+    private final Waiter waiter;
     private final List<CanaryClient.Producer> producers;
     private final CanaryClient.Group group;
     private long longestPauseMs;
 
-    LinkRehearsal(CanaryResources resources, ClusterAdmin admin, Patience patience) {
+    LinkRehearsal(CanaryResources resources, ClusterAdmin admin, Waiter waiter) {
         this.resources = resources;
         this.admin = admin;
-        this.patience = patience;
+        this.waiter = waiter;
         name = resources.name;
         freshet = resources.freshet;
         source = resources.source;
-        producers = List.of(new CanaryClient.Producer(name, 0, patience), new CanaryClient.Producer(name, 1, patience));
-        group = new CanaryClient.Group(name, patience);
+        producers = List.of(new CanaryClient.Producer(name, 0, waiter), new CanaryClient.Producer(name, 1, waiter));
+        group = new CanaryClient.Group(name, waiter);
     }
 
     String copy() {
@@ -55,8 +55,8 @@ final class LinkRehearsal implements AutoCloseable {
         Link.Selection selection = new Link.Selection(List.of(name), List.of(name), false, false);
         resources.run("add", new LinkRequests.Add(name, selection), LinkRequests.Changed.class);
         // A producer that came earlier could create an unlinked topic.
-        double seconds = patience.await("the link has not copied the topic", this::hasTopic);
-        return "the topic appeared after " + Patience.seconds(seconds);
+        double seconds = waiter.await("the link has not copied the topic", this::hasTopic);
+        return "the topic appeared after " + Waiter.seconds(seconds);
     }
 
     private boolean hasTopic() {
@@ -83,7 +83,7 @@ final class LinkRehearsal implements AutoCloseable {
                 .filter(id -> id != from)
                 .findFirst()
                 .orElseThrow(() -> Outcome.leftOut("the cluster has only one broker"));
-        long pauseMs = pauseMs(() -> admin.move(name, CanaryClient.PARTITIONS, to, patience));
+        long pauseMs = pauseMs(() -> admin.move(name, CanaryClient.PARTITIONS, to, waiter));
         return "from broker " + from + " to " + to + "; " + paused(pauseMs);
     }
 
@@ -96,7 +96,7 @@ final class LinkRehearsal implements AutoCloseable {
         int epoch = admin.leaderEpoch(name);
         long pauseMs = pauseMs(() -> {
             new KillCommand(command).kill(victim);
-            patience.await(
+            waiter.await(
                     "broker " + victim + " has neither restarted nor been replaced",
                     () -> admin.leaderEpoch(name) > epoch);
         });
@@ -106,7 +106,7 @@ final class LinkRehearsal implements AutoCloseable {
     }
 
     String switchOver() {
-        // The access of other users says nothing about this topic.
+        // The access of other users is irrelevant to this topic.
         return handOver("switch", Set.of(Gate.ACCESS));
     }
 
@@ -131,7 +131,7 @@ final class LinkRehearsal implements AutoCloseable {
 
     Scorecard compare() {
         List<Entry> here = readAll(freshet);
-        patience.tryFor(60, () -> Set.copyOf(group.entries()).containsAll(here));
+        waiter.tryFor(60, () -> Set.copyOf(group.entries()).containsAll(here));
         group.stop();
         List<Entry> acknowledged = producers.stream()
                 .flatMap(producer -> producer.entries().stream())
@@ -163,10 +163,10 @@ final class LinkRehearsal implements AutoCloseable {
     private void repeat(String command, Set<Gate> accepted) {
         long beganNs = System.nanoTime();
         for (String obstacle = attempt(command, accepted); !obstacle.isEmpty(); obstacle = attempt(command, accepted)) {
-            if (Patience.since(beganNs) > CanaryClient.TIMEOUT.toSeconds()) {
+            if (Waiter.since(beganNs) > CanaryClient.TIMEOUT.toSeconds()) {
                 throw Outcome.failed(obstacle);
             }
-            patience.sleep(1_000);
+            waiter.sleep(1_000);
         }
     }
 
@@ -205,7 +205,7 @@ final class LinkRehearsal implements AutoCloseable {
                             ErrorKind.UNAVAILABLE,
                             "Timed out while reading the topic from " + cluster.get("bootstrap.servers"));
                 }
-                patience.sleep(0);
+                waiter.sleep(0);
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> entries.add(Entry.of(record)));
             }
         }

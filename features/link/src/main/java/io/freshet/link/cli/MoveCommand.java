@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.CutoverRequest;
@@ -40,7 +40,7 @@ abstract class MoveCommand implements Callable<Integer> {
     LinkOptions cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     long quietMs() {
         return CutoverRequest.DEFAULT_QUIET_MS;
@@ -64,7 +64,7 @@ abstract class MoveCommand implements Callable<Integer> {
         return result.succeeded() ? 0 : 1;
     }
 
-    static void showGates(Printing print, CutoverResult result) {
+    static void showGates(CommandOutput print, CutoverResult result) {
         if (!result.gates().isEmpty()) {
             TextTable table = new TextTable(TextTable.left("GATE"), TextTable.left("RESULT"));
             for (GateResult gate : result.gates()) {

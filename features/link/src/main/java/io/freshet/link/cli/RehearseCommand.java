@@ -3,12 +3,12 @@ package io.freshet.link.cli;
 
 import io.freshet.command.client.ClientErrors;
 import io.freshet.command.client.StopSignal;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.command.rehearsal.ClusterAdmin;
 import io.freshet.command.rehearsal.KillCommand;
 import io.freshet.command.rehearsal.Outcome;
-import io.freshet.command.rehearsal.Patience;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.admin.LinkReport;
@@ -64,7 +64,7 @@ final class RehearseCommand implements Callable<Integer> {
     LinkOptions cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     /** Each row is printed when its step ends, so the columns reserve room for the longest values. */
     private final TextTable table = new TextTable(
@@ -113,7 +113,7 @@ final class RehearseCommand implements Callable<Integer> {
                         CutoverResult.class)
                 : null;
         try (StopSignal stop = StopSignal.listen()) {
-            List<String> leftovers = rehearse(report.source(), settings, new Patience(stop::isGiven));
+            List<String> leftovers = rehearse(report.source(), settings, new Waiter(stop::isGiven));
             Result result = new Result(score != null && score.passed(), steps, score, check, leftovers);
             show(result, stop.isGiven());
             return result.passed() ? 0 : 1;
@@ -121,7 +121,7 @@ final class RehearseCommand implements Callable<Integer> {
     }
 
     /** Returns what it could not delete. */
-    private List<String> rehearse(String source, SourceSettings settings, Patience patience) {
+    private List<String> rehearse(String source, SourceSettings settings, Waiter waiter) {
         Map<String, Object> freshet = cluster.settings();
         try (ClusterAdmin admin = new ClusterAdmin(freshet)) {
             if (killWith != null) {
@@ -132,9 +132,9 @@ final class RehearseCommand implements Callable<Integer> {
             print.progress("Rehearsing with the link, topic and group " + resources.name);
             print.table(table);
             try (resources;
-                    LinkRehearsal rehearsal = new LinkRehearsal(resources, admin, patience)) {
+                    LinkRehearsal rehearsal = new LinkRehearsal(resources, admin, waiter)) {
                 for (Map.Entry<String, Supplier<String>> step : plan(rehearsal)) {
-                    if (!perform(step.getKey(), step.getValue(), patience)) {
+                    if (!perform(step.getKey(), step.getValue(), waiter)) {
                         break;
                     }
                 }
@@ -164,12 +164,12 @@ final class RehearseCommand implements Callable<Integer> {
     }
 
     /** False if the step failed. */
-    private boolean perform(String name, Supplier<String> work, Patience patience) {
+    private boolean perform(String name, Supplier<String> work, Waiter waiter) {
         long beganNs = System.nanoTime();
         String result = "passed";
         String details;
         try {
-            patience.sleep(0);
+            waiter.sleep(0);
             details = work.get();
         } catch (Outcome e) {
             result = e.isFailure() ? "failed" : "skipped";
@@ -178,9 +178,9 @@ final class RehearseCommand implements Callable<Integer> {
             result = "failed";
             details = e instanceof FreshetException ? String.valueOf(e.getMessage()) : ClientErrors.describe(e);
         }
-        Step step = new Step(name, result, Patience.since(beganNs), details);
+        Step step = new Step(name, result, Waiter.since(beganNs), details);
         steps.add(step);
-        table.row(name, result, Patience.seconds(step.seconds()), details);
+        table.row(name, result, Waiter.seconds(step.seconds()), details);
         print.table(table);
         return !result.equals("failed");
     }

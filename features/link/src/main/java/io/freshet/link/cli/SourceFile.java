@@ -3,8 +3,8 @@ package io.freshet.link.cli;
 
 import io.freshet.command.client.ClientErrors;
 import io.freshet.command.client.ClientFile;
-import io.freshet.common.SavedText;
-import io.freshet.link.source.OAuthLogin;
+import io.freshet.common.TextFiles;
+import io.freshet.link.source.OAuthAuthentication;
 import io.freshet.link.source.SourceSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,9 +40,9 @@ final class SourceFile {
             "ssl.ca.location",
             "ssl.truststore.location",
             "sasl.oauthbearer.client.id",
-            OAuthLogin.CLIENT_ID,
+            OAuthAuthentication.CLIENT_ID,
             "sasl.oauthbearer.client.secret",
-            OAuthLogin.CLIENT_SECRET);
+            OAuthAuthentication.CLIENT_SECRET);
 
     private final ClientFile file;
     private final Map<String, String> inline = new TreeMap<>();
@@ -139,7 +139,7 @@ final class SourceFile {
 
     private void readTruststore(Path path) throws IOException, GeneralSecurityException {
         if (isPem("ssl.truststore", path)) {
-            inline.put("ssl.truststore.certificates", SavedText.read(path));
+            inline.put("ssl.truststore.certificates", TextFiles.read(path));
             return;
         }
         KeyStore store = load("ssl.truststore", path);
@@ -157,7 +157,7 @@ final class SourceFile {
 
     private void readKeystore(Path path) throws IOException, GeneralSecurityException {
         if (isPem("ssl.keystore", path)) {
-            String keyAndChain = SavedText.read(path);
+            String keyAndChain = TextFiles.read(path);
             inline.put("ssl.keystore.key", keyAndChain);
             inline.put("ssl.keystore.certificate.chain", keyAndChain);
             return;

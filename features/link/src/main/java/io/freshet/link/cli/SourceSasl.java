@@ -2,8 +2,8 @@
 package io.freshet.link.cli;
 
 import io.freshet.command.client.ClientFile;
-import io.freshet.link.source.IamLogin;
-import io.freshet.link.source.OAuthLogin;
+import io.freshet.link.source.IamAuthentication;
+import io.freshet.link.source.OAuthAuthentication;
 import io.freshet.link.source.SourceSettings;
 import java.util.Locale;
 import java.util.Map;
@@ -24,10 +24,15 @@ final class SourceSasl {
             OAUTH_PACKAGE + "secured.OAuthBearerLoginCallbackHandler",
             OAUTH_PACKAGE + "ClientCredentialsJwtRetriever",
             OAUTH_PACKAGE + "DefaultJwtRetriever",
-            IamLogin.HANDLER,
+            IamAuthentication.HANDLER,
             IAM_OVER_OAUTH);
     private static final Map<String, String> OAUTH_OPTIONS = Map.of(
-            "clientId", OAuthLogin.CLIENT_ID, "clientSecret", OAuthLogin.CLIENT_SECRET, "scope", OAuthLogin.SCOPE);
+            "clientId",
+            OAuthAuthentication.CLIENT_ID,
+            "clientSecret",
+            OAuthAuthentication.CLIENT_SECRET,
+            "scope",
+            OAuthAuthentication.SCOPE);
     private static final Set<String> IGNORED_OPTIONS =
             Set.of("awsDebugCreds", "awsMaxRetries", "awsMaxBackOffTimeMs", "awsAddDefaultProviders");
 
@@ -38,7 +43,7 @@ final class SourceSasl {
         if (settings.getOrDefault(SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS, "")
                 .strip()
                 .equals(IAM_OVER_OAUTH)) {
-            settings.put(SourceSettings.MECHANISM, IamLogin.MECHANISM);
+            settings.put(SourceSettings.MECHANISM, IamAuthentication.MECHANISM);
         }
         settings.entrySet()
                 .removeIf(entry -> entry.getKey().endsWith(".class")
@@ -67,8 +72,8 @@ final class SourceSasl {
             });
         }
         switch (mechanism) {
-            case OAuthLogin.MECHANISM -> completeOAuth(file, options);
-            case IamLogin.MECHANISM -> {
+            case OAuthAuthentication.MECHANISM -> completeOAuth(file, options);
+            case IamAuthentication.MECHANISM -> {
                 if (options.containsKey("sasl.awsProfileName")) {
                     throw file.invalid(
                             "brokers cannot use an AWS profile of this machine; remove awsProfileName to use"
@@ -93,7 +98,7 @@ final class SourceSasl {
                             + " endpoint's certificate authority to the truststore of the brokers' JVM",
                     null);
         }
-        options.putAll(entries(file, OAuthLogin.KEYS));
+        options.putAll(entries(file, OAuthAuthentication.KEYS));
         for (String extension :
                 file.settings().getOrDefault(LIBRDKAFKA_EXTENSIONS, "").split(",", -1)) {
             String[] parts = extension.split("=", 2);

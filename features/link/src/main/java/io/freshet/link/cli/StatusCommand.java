@@ -4,7 +4,7 @@ package io.freshet.link.cli;
 import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.link.admin.LinkReport;
 import io.freshet.link.admin.LinkRequests;
@@ -40,7 +40,7 @@ final class StatusCommand implements Callable<Integer> {
     LinkOptions cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Override
     public Integer call() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.admin.Patterns;
@@ -40,7 +40,7 @@ final class UsersCommand implements Callable<Integer> {
     LinkOptions cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Override
     public Integer call() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.copy;
 
-import io.freshet.broker.partition.Fillers;
+import io.freshet.broker.partition.FillerBatches;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
@@ -66,7 +66,7 @@ final class CopiedBatches {
     }
 
     private void put(RecordBatch batch) {
-        int sizeBytes = Fillers.sizeBytes(endOffset, batch.baseOffset()) + batch.sizeInBytes();
+        int sizeBytes = FillerBatches.sizeBytes(endOffset, batch.baseOffset()) + batch.sizeInBytes();
         if (pendingBytes + sizeBytes > MAX_APPEND_BYTES) {
             flush();
         }
@@ -83,7 +83,7 @@ final class CopiedBatches {
     /** Extends the log to {@code offset} without records. */
     void skipTo(long offset) {
         if (offset > endOffset) {
-            pendingBytes += Fillers.sizeBytes(endOffset, offset);
+            pendingBytes += FillerBatches.sizeBytes(endOffset, offset);
             endOffset = offset;
         }
     }
@@ -97,11 +97,11 @@ final class CopiedBatches {
             ByteBuffer out = bytes.view();
             long offset = appendedEndOffset;
             for (RecordBatch batch : pending) {
-                Fillers.write(out, offset, batch.baseOffset());
+                FillerBatches.write(out, offset, batch.baseOffset());
                 batch.writeTo(out);
                 offset = batch.nextOffset();
             }
-            Fillers.write(out, offset, endOffset);
+            FillerBatches.write(out, offset, endOffset);
             appender.accept(bytes);
         } finally {
             bytes.release();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.copy;
 
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.link.context.LinkContext;
 import java.util.HashMap;
 import java.util.List;
@@ -28,10 +28,10 @@ public final class CopyStatuses {
      * The partitions of the link's topics that are being copied. One is missing if it has no leader or its leader did not respond. Always
      * completes, within seconds.
      */
-    public CompletableFuture<Map<TopicPartition, CopyStatus>> ask(String link) {
-        return peers.askAll(question(link), Report.class).thenApply(answers -> {
+    public CompletableFuture<Map<TopicPartition, CopyStatus>> query(String link) {
+        return peers.queryAll(request(link), Report.class).thenApply(responses -> {
             Map<TopicPartition, CopyStatus> all = new HashMap<>();
-            for (Report report : answers.byBroker().values()) {
+            for (Report report : responses.byBroker().values()) {
                 report.partitions()
                         .forEach(status -> all.merge(
                                 status.topicPartition(), status, (a, b) -> a.leaderEpoch() >= b.leaderEpoch() ? a : b));
@@ -41,11 +41,11 @@ public final class CopyStatuses {
     }
 
     /** Only the partitions that {@code brokerId} leads. For this broker the future is complete on return. */
-    public CompletableFuture<List<CopyStatus>> ask(int brokerId, String link) {
-        return peers.ask(brokerId, question(link), Report.class).thenApply(Report::partitions);
+    public CompletableFuture<List<CopyStatus>> query(int brokerId, String link) {
+        return peers.query(brokerId, request(link), Report.class).thenApply(Report::partitions);
     }
 
-    private static Question question(String link) {
-        return new Question(SUBJECT, Map.of(LINK, link));
+    private static PeerRequest request(String link) {
+        return new PeerRequest(SUBJECT, Map.of(LINK, link));
     }
 }

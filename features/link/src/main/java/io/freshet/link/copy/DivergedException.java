@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.copy;
 
-/** The source's log is not the one that was copied. The message says from where, and what to do. */
+/** The source's log has diverged from the copy. The message contains the point of divergence and the remedy. */
 final class DivergedException extends RuntimeException {
     DivergedException(long offset, String reason) {
         super(

@@ -98,28 +98,28 @@ final class Fetches {
             maxBytes = limit.requestBytes(maxBytes);
         }
         FetchSession session = Objects.requireNonNull(sessions.get(route));
-        List<PartitionCopy> asked = List.copyOf(leaders.keySet());
+        List<PartitionCopy> requested = List.copyOf(leaders.keySet());
         session.send(channel, partitions, maxBytes, waitMs)
                 .whenCompleteAsync(
                         (response, error) -> {
                             busyRoutes.remove(route);
-                            asked.forEach(inFlight::remove);
+                            requested.forEach(inFlight::remove);
                             complete(
                                     session,
-                                    asked.stream().filter(copies::contains).toList(),
+                                    requested.stream().filter(copies::contains).toList(),
                                     response,
                                     error);
                         },
                         parts.thread());
         busyRoutes.add(route);
-        inFlight.addAll(asked);
+        inFlight.addAll(requested);
     }
 
     private void complete(
-            FetchSession session, List<PartitionCopy> asked, ClientResponse response, @Nullable Throwable error) {
+            FetchSession session, List<PartitionCopy> requested, ClientResponse response, @Nullable Throwable error) {
         if (error != null) {
             session.onFailure(error);
-            asked.forEach(copy -> copy.onFailure(error));
+            requested.forEach(copy -> copy.onFailure(error));
             return;
         }
         if (session.skipIfThrottled(response)) {
@@ -129,10 +129,10 @@ final class Fetches {
         try {
             changed = session.read(response);
         } catch (RuntimeException e) {
-            asked.forEach(copy -> copy.onFailure(e));
+            requested.forEach(copy -> copy.onFailure(e));
             return;
         }
-        for (PartitionCopy copy : asked) {
+        for (PartitionCopy copy : requested) {
             FetchResponseData.PartitionData data = changed.get(copy.id());
             if (data == null && copy.progress().state() == CopyStatus.State.STARTING) {
                 // The session knows the partition from an earlier copy, and omits it for as long as it is idle.

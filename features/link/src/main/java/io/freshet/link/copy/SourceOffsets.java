@@ -72,12 +72,12 @@ final class SourceOffsets implements SourceLookup {
     private void send(Query query, Map<TopicPartition, CompletableFuture<SourceLookup.Result>> results) {
         Map<TopicPartition, OffsetSpec> specs =
                 results.keySet().stream().collect(Collectors.toMap(partition -> partition, partition -> query.spec()));
-        var asked = context.sources()
+        var requested = context.sources()
                 .adminAsync(query.link)
                 .thenApply(source ->
                         source.listOffsets(specs, new ListOffsetsOptions(query.isolation).timeoutMs(TIMEOUT_MS)));
-        results.forEach((partition, result) -> asked.thenCompose(
-                        all -> all.partitionResult(partition).toCompletionStage())
+        results.forEach((partition, result) -> requested
+                .thenCompose(all -> all.partitionResult(partition).toCompletionStage())
                 .whenComplete((found, error) -> {
                     if (error == null) {
                         result.complete(new SourceLookup.Result(found.offset(), found.timestamp()));

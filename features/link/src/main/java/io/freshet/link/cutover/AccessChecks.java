@@ -69,7 +69,7 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
         }
         return await("copying ACLs and quotas", new FollowStatuses(context).refresh(link.name())).problems().stream()
                 .filter(problem -> problem.subject() == Subject.ACL || problem.subject() == Subject.QUOTA)
-                .map(problem -> Sentences.of(problem.message())
+                .map(problem -> MessageSummaries.of(problem.message())
                         + (problem.subject() == Subject.ACL
                                 ? " Copying needs an authorizer in both clusters, and Describe on the source cluster."
                                         + " To manage ACLs yourself, run freshet link remove " + link + " --acls."
@@ -127,7 +127,7 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
     }
 
     private static String names(List<ResourcePattern> resources) {
-        return Sentences.list(resources.stream()
+        return MessageSummaries.list(resources.stream()
                 .map(resource -> SecurityUtils.resourceTypeName(resource.resourceType()) + ":" + resource.name())
                 .toList());
     }

@@ -113,14 +113,14 @@ final class Commands {
         List<String> warnings = new ArrayList<>(outcome.warnings());
         if (outcome.failure().isEmpty()) {
             if (!silent.isEmpty()) {
-                warnings.add("The end of " + Sentences.list(silent)
+                warnings.add("The end of " + MessageSummaries.list(silent)
                         + " is unknown. Reset the groups whose offsets are beyond it.");
             }
             try {
                 warnings.addAll(new Deadline(clock, WAIT_MS)
                         .await("lowering the group offsets", clusters.limitGroupOffsets(ends)));
             } catch (FreshetException e) {
-                warnings.add(Sentences.of(e.getMessage())
+                warnings.add(MessageSummaries.of(e.getMessage())
                         + " Reset the groups whose offsets are beyond the end of the topics.");
             }
         }
@@ -143,7 +143,7 @@ final class Commands {
             return result(
                     false,
                     "Nothing was returned. There is no way back for topics that are finished or were switched with"
-                            + " --source-is-lost: " + Sentences.list(names(stuck))
+                            + " --source-is-lost: " + MessageSummaries.list(names(stuck))
                             + ". Select other topics with --topics.",
                     selected.topics());
         }
@@ -185,7 +185,7 @@ final class Commands {
         if (!copying.isEmpty()) {
             return result(
                     false,
-                    "Nothing was finished. These topics are not switched: " + Sentences.list(names(copying))
+                    "Nothing was finished. These topics are not switched: " + MessageSummaries.list(names(copying))
                             + ". Switch them first, or select other topics with --topics.",
                     selected.topics());
         }
@@ -255,7 +255,7 @@ final class Commands {
         if (topics.isEmpty() || !wanted.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.MISSING,
-                    ("Link " + request.link() + " has no topics " + Sentences.list(wanted)).strip()
+                    ("Link " + request.link() + " has no topics " + MessageSummaries.list(wanted)).strip()
                             + "; add them with freshet link add");
         }
         return topics;
@@ -276,10 +276,10 @@ final class Commands {
     private static CutoverResult report(
             Handover.Outcome outcome, String done, String notDone, List<LinkedTopic> topics, List<GateResult> gates) {
         boolean succeeded = outcome.failure().isEmpty();
-        String message = succeeded ? done : notDone + Sentences.of(outcome.failure()) + " It is safe to retry.";
+        String message = succeeded ? done : notDone + MessageSummaries.of(outcome.failure()) + " It is safe to retry.";
         LOG.info(
                 "Held writes to {} for {} ms. {} {}",
-                Sentences.list(names(topics)),
+                MessageSummaries.list(names(topics)),
                 outcome.pausedMs(),
                 message,
                 String.join(" ", outcome.warnings()));

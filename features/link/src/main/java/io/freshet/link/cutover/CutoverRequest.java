@@ -8,7 +8,7 @@ import java.util.Set;
  * The arguments of a command.
  *
  * @param topics names of topics of the link; empty for all of them
- * @param quietMs for how long nobody may have written to the source directly
+ * @param quietMs the required time without direct writes to the source
  * @param accepted gates whose failure the user accepts
  * @param sourceIsLost switches without contacting the source
  */

@@ -9,7 +9,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.context.LinkPart;
 import io.freshet.link.follow.GroupSync;
-import io.freshet.link.schemas.SchemaFollowing;
+import io.freshet.link.schemas.SchemaFollower;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -24,7 +24,7 @@ public final class CutoverService implements LinkPart, Cutover {
     private final Commands commands;
     private final Scheduler.Cancellable watch;
 
-    public CutoverService(LinkContext context, GroupSync groups, SchemaFollowing schemas) {
+    public CutoverService(LinkContext context, GroupSync groups, SchemaFollower schemas) {
         FeatureContext.Services services = context.broker().services();
         Clock clock = services.clock();
         PhaseChanges changes = new PhaseChanges(

@@ -63,7 +63,7 @@ final class Deadline {
         for (List<String> open = pending.get(); !open.isEmpty(); open = pending.get()) {
             Threads.pause(POLL_INTERVAL);
             if (isOver()) {
-                throw timeout(what + " (" + Sentences.list(open) + ")");
+                throw timeout(what + " (" + MessageSummaries.list(open) + ")");
             }
         }
     }

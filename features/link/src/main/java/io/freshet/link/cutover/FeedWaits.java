@@ -58,7 +58,7 @@ record FeedWaits(Clusters clusters, Clock clock) {
             });
             return "";
         } catch (FreshetException e) {
-            return Sentences.of(e.getMessage()) + " See freshet link status.";
+            return MessageSummaries.of(e.getMessage()) + " See freshet link status.";
         }
     }
 }

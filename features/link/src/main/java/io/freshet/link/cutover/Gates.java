@@ -51,9 +51,9 @@ final class Gates {
             Gate gate, CompletableFuture<List<String>> check, Deadline deadline, CutoverRequest request) {
         List<String> findings;
         try {
-            findings = Sentences.firstOf(deadline.await("evaluating the gate", check));
+            findings = MessageSummaries.firstOf(deadline.await("evaluating the gate", check));
         } catch (FreshetException e) {
-            findings = List.of(Sentences.of(e.getMessage())
+            findings = List.of(MessageSummaries.of(e.getMessage())
                     + " Retry. If this persists, check that the source is reachable and that the link's user has the required permissions."
                     + (deadline.isOver() ? " For a large link, select fewer topics with --topics." : ""));
         }

@@ -122,13 +122,14 @@ record GroupChecks(LinkContext context, GroupSync groups, Link link, Set<String>
 
     private static List<String> sentences(Map<String, String> problems) {
         List<String> found = new ArrayList<>();
-        new TreeMap<>(problems).forEach((group, problem) -> found.add("Group " + group + ": " + Sentences.of(problem)));
+        new TreeMap<>(problems)
+                .forEach((group, problem) -> found.add("Group " + group + ": " + MessageSummaries.of(problem)));
         return found;
     }
 
     private static void report(List<String> found, String finding, Collection<?> names, String advice) {
         if (!names.isEmpty()) {
-            found.add(finding + Sentences.list(names) + ". " + advice);
+            found.add(finding + MessageSummaries.list(names) + ". " + advice);
         }
     }
 }

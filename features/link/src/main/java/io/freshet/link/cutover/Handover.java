@@ -80,7 +80,7 @@ final class Handover {
             try {
                 awaitDrained(new Deadline(clock, LOST_SOURCE_DRAIN_MS));
             } catch (FreshetException e) {
-                found.add(Sentences.of(e.getMessage())
+                found.add(MessageSummaries.of(e.getMessage())
                         + " If the source still acknowledges them, they are missing here.");
             }
             found.addAll(deadline.await("reading the state of the copy", clusters.losses(link, names)));
@@ -163,10 +163,10 @@ final class Handover {
 
     private void awaitEnds(
             String what,
-            Function<Link, CompletableFuture<Map<TopicPartition, Clusters.Report>>> ask,
+            Function<Link, CompletableFuture<Map<TopicPartition, Clusters.Report>>> request,
             Clusters.SourceState source) {
         boolean isSwitch = hold.next().get(0).phase() == Phase.SWITCHING;
-        awaitReports(what, ask, deadline, (partition, report) -> {
+        awaitReports(what, request, deadline, (partition, report) -> {
             long end = Objects.requireNonNull(source.ends().get(partition));
             if (report.endOffset() > end || (!isSwitch && report.endOffset() != end)) {
                 throw failure("Partition " + partition + " ends at offset " + report.endOffset() + " here and at " + end
@@ -179,11 +179,11 @@ final class Handover {
     /** Until the leader of each partition reports that it is ready in this hold, and {@code condition} holds. */
     private void awaitReports(
             String what,
-            Function<Link, CompletableFuture<Map<TopicPartition, Clusters.Report>>> ask,
+            Function<Link, CompletableFuture<Map<TopicPartition, Clusters.Report>>> request,
             Deadline until,
             BiFunction<TopicPartition, Clusters.Report, Boolean> condition) {
         until.poll(what, () -> {
-            Map<TopicPartition, Clusters.Report> reports = until.await(what, ask.apply(link));
+            Map<TopicPartition, Clusters.Report> reports = until.await(what, request.apply(link));
             requireUndisturbed();
             List<String> pending = new ArrayList<>();
             leaderEpochs.forEach((partition, leaderEpoch) -> {
@@ -215,7 +215,7 @@ final class Handover {
                     + source.ends().size() + " in the source. Each topic must have the same number in both clusters");
         }
         if (!source.inTransaction().isEmpty()) {
-            throw failure("A transaction is open in " + Sentences.list(source.inTransaction())
+            throw failure("A transaction is open in " + MessageSummaries.list(source.inTransaction())
                     + ". Stop the transactional producers");
         }
         return source;
@@ -229,7 +229,7 @@ final class Handover {
                         !Objects.equals(ends.get(partition), before.ends().get(partition)))
                 .toList();
         if (!moved.isEmpty()) {
-            throw failure("The source's end offset of " + Sentences.list(moved)
+            throw failure("The source's end offset of " + MessageSummaries.list(moved)
                     + " changed while writes were held. Stop the producers that write to the source directly");
         }
         requireUndisturbed();

@@ -31,12 +31,13 @@ record LeaderReports(
                 return;
             }
             if (!copy.problem().isEmpty()) {
-                found.add(partition + ": " + Sentences.of(copy.problem()));
+                found.add(partition + ": " + MessageSummaries.of(copy.problem()));
             } else if (!isCurrent(copy)) {
                 found.add(partition + " has not caught up with the source. Wait, or raise the link's rate limit.");
             }
             if (!copy.skipped().isEmpty()) {
-                found.add(partition + ": " + Sentences.of(copy.skipped()) + " To switch anyway, add --accept topics.");
+                found.add(partition + ": " + MessageSummaries.of(copy.skipped())
+                        + " To switch anyway, add --accept topics.");
             }
         });
     }

@@ -6,7 +6,7 @@ import io.freshet.link.digest.Comparison;
 import io.freshet.link.digest.Digests;
 import io.freshet.link.follow.FollowStatus;
 import io.freshet.link.follow.FollowStatuses;
-import io.freshet.link.schemas.SchemaFollowing;
+import io.freshet.link.schemas.SchemaFollower;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import java.util.ArrayList;
@@ -22,13 +22,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.record.TimestampType;
 
-/** The gates' questions to the running clusters. Thread-safe. */
+/** Queries the running clusters for the gates. Thread-safe. */
 final class LiveChecks implements Gates.Checks {
     private final LinkContext context;
     private final LiveClusters clusters;
-    private final SchemaFollowing schemas;
+    private final SchemaFollower schemas;
 
-    LiveChecks(LinkContext context, LiveClusters clusters, SchemaFollowing schemas) {
+    LiveChecks(LinkContext context, LiveClusters clusters, SchemaFollower schemas) {
         this.schemas = schemas;
         this.context = context;
         this.clusters = clusters;
@@ -109,7 +109,7 @@ final class LiveChecks implements Gates.Checks {
                 .toList();
         return topics.isEmpty()
                 ? List.of()
-                : List.of("The link's user lacks the permission " + operation + " on " + Sentences.list(topics)
+                : List.of("The link's user lacks the permission " + operation + " on " + MessageSummaries.list(topics)
                         + ". Grant it in the source.");
     }
 
@@ -123,8 +123,8 @@ final class LiveChecks implements Gates.Checks {
                     case SOURCE, TOPIC, CONFLICT -> !others.contains(problem.name());
                     case GROUP, ACL, QUOTA -> false;
                 })
-                .map(problem ->
-                        (problem.name().isEmpty() ? "" : problem.name() + ": ") + Sentences.of(problem.message()));
+                .map(problem -> (problem.name().isEmpty() ? "" : problem.name() + ": ")
+                        + MessageSummaries.of(problem.message()));
         return Stream.concat(problems, copying.stream()).toList();
     }
 
@@ -152,7 +152,7 @@ final class LiveChecks implements Gates.Checks {
         List<String> ids = clusters.local().transactionsIn(names);
         return ids.isEmpty()
                 ? List.of()
-                : List.of("These transactional IDs are writing to the topics: " + Sentences.list(ids)
+                : List.of("These transactional IDs are writing to the topics: " + MessageSummaries.list(ids)
                         + ". Stop their producers, and start them at the source after the return.");
     }
 
@@ -162,11 +162,11 @@ final class LiveChecks implements Gates.Checks {
                 ". Let the transactional producers finish, stop them, and start them on this cluster after the switch.";
         Set<TopicPartition> open = source.state(names).inTransaction();
         if (!open.isEmpty()) {
-            found.add("A transaction is open in " + Sentences.list(open) + advice);
+            found.add("A transaction is open in " + MessageSummaries.list(open) + advice);
         }
         List<String> ids = source.transactionsIn(names);
         if (!ids.isEmpty()) {
-            found.add("These transactional IDs are writing to the topics: " + Sentences.list(ids) + advice);
+            found.add("These transactional IDs are writing to the topics: " + MessageSummaries.list(ids) + advice);
         }
         List<String> copied = context.store().current().topicsOf(link.name()).stream()
                 .filter(topic -> topic.phase().isCopied())
@@ -191,9 +191,9 @@ final class LiveChecks implements Gates.Checks {
     private static List<String> content(List<Comparison> comparisons) {
         return comparisons.stream()
                 .filter(comparison -> !comparison.matches())
-                .map(comparison ->
-                        comparison.topic() + "-" + comparison.partition() + ": " + Sentences.of(comparison.problem())
-                                + " If this persists, delete the topic in this cluster, so that it is copied again.")
+                .map(comparison -> comparison.topic() + "-" + comparison.partition() + ": "
+                        + MessageSummaries.of(comparison.problem())
+                        + " If this persists, delete the topic in this cluster, so that it is copied again.")
                 .toList();
     }
 
@@ -207,9 +207,9 @@ final class LiveChecks implements Gates.Checks {
                         + " records that are sent back. Use CreateTime in the source, or add --accept way-back."));
         List<String> old = source.inOldFormat(names);
         if (!old.isEmpty()) {
-            found.add(
-                    "The source's message format for " + Sentences.list(old) + " cannot store headers or producer IDs."
-                            + " Raise message.format.version to 0.11.0 or later there, or add --accept way-back.");
+            found.add("The source's message format for " + MessageSummaries.list(old)
+                    + " cannot store headers or producer IDs."
+                    + " Raise message.format.version to 0.11.0 or later there, or add --accept way-back.");
         }
         found.addAll(reports.tooFastToFeed(source.roundTripNanos()));
         return found;

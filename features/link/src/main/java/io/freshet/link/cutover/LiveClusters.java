@@ -57,11 +57,11 @@ final class LiveClusters implements Clusters {
     }
 
     CompletableFuture<Map<TopicPartition, WriteStatus>> writeStatuses(Link link) {
-        return new WriteStatuses(context).ask(link.name());
+        return new WriteStatuses(context).query(link.name());
     }
 
     CompletableFuture<Map<TopicPartition, CopyStatus>> copyStatuses(Link link) {
-        return new CopyStatuses(context).ask(link.name());
+        return new CopyStatuses(context).query(link.name());
     }
 
     @Override
@@ -97,7 +97,7 @@ final class LiveClusters implements Clusters {
     @Override
     public CompletableFuture<Map<TopicPartition, Report>> feeds(Link link) {
         return new FeedStatuses(context)
-                .ask(link.name())
+                .query(link.name())
                 .thenApply(all -> all.stream()
                         .collect(Collectors.toMap(
                                 status -> new TopicPartition(status.topic(), status.partition()),
@@ -110,9 +110,9 @@ final class LiveClusters implements Clusters {
                                         status.isStopped() ? status.problem() : ""))));
     }
 
-    <T> CompletableFuture<T> read(Link link, Function<SourceReader, T> question) {
+    <T> CompletableFuture<T> read(Link link, Function<SourceReader, T> request) {
         Clock clock = context.broker().services().clock();
-        return call(() -> question.apply(new SourceReader(context.sources().admin(link), link, clock)));
+        return call(() -> request.apply(new SourceReader(context.sources().admin(link), link, clock)));
     }
 
     @Override

@@ -27,7 +27,7 @@ final class SharedProducers {
         List<String> affected = selected.stream()
                 .filter(topic -> !Collections.disjoint(producers.getOrDefault(topic, Set.of()), shared))
                 .toList();
-        return List.of("Transactional producers of " + Sentences.list(affected) + " also write to "
-                + Sentences.list(left.keySet()) + ". Switch these topics together.");
+        return List.of("Transactional producers of " + MessageSummaries.list(affected) + " also write to "
+                + MessageSummaries.list(left.keySet()) + ". Switch these topics together.");
     }
 }

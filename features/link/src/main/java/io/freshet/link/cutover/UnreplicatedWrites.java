@@ -50,7 +50,7 @@ final class UnreplicatedWrites {
         return behind.isEmpty()
                 ? List.of()
                 : List.of(
-                        "The source has not replicated all records of " + Sentences.list(behind)
+                        "The source has not replicated all records of " + MessageSummaries.list(behind)
                                 + ", so they cannot be copied. Restore its in-sync replicas, or lower min.insync.replicas there.");
     }
 

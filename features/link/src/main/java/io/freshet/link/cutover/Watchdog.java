@@ -54,7 +54,8 @@ final class Watchdog {
     }
 
     private void revert(Links links, List<LinkedTopic> topics) {
-        String names = Sentences.list(topics.stream().map(LinkedTopic::name).toList());
+        String names =
+                MessageSummaries.list(topics.stream().map(LinkedTopic::name).toList());
         changes.revert(links, topics).whenComplete((reverted, error) -> {
             if (error != null) {
                 LOG.warn("Failed to resume writes to the linked topics {}; retrying: {}", names, error.toString());

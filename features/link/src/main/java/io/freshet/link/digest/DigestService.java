@@ -2,7 +2,7 @@
 package io.freshet.link.digest;
 
 import io.freshet.broker.partition.Partition;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -43,9 +43,9 @@ public final class DigestService implements LinkPart {
     public DigestService(LinkContext context) {
         this.context = context;
         this.clock = context.broker().services().clock();
-        context.broker().endpoints().questions().add(Digests.SUBJECT, question -> {
-            String request = question.parameters().getOrDefault(Digests.REQUEST, "");
-            Step step = Question.decode(StandardCharsets.UTF_8.encode(request), Step.class);
+        context.broker().endpoints().peerRequests().add(Digests.SUBJECT, peerRequest -> {
+            String request = peerRequest.parameters().getOrDefault(Digests.REQUEST, "");
+            Step step = PeerRequest.decode(StandardCharsets.UTF_8.encode(request), Step.class);
             return CompletableFuture.supplyAsync(() -> run(step), pool);
         });
     }

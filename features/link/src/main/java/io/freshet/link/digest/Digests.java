@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.digest;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.FreshetException;
 import io.freshet.link.context.LinkContext;
 import java.nio.charset.StandardCharsets;
@@ -98,17 +98,23 @@ public final class Digests {
             return;
         }
         int count = Math.min(open.size(), PARTITIONS_PER_STEP);
-        byte[] request = Question.encode(new Step(all.link(), all.scope(), open.subList(0, count)));
-        Question question = new Question(SUBJECT, Map.of(REQUEST, new String(request, StandardCharsets.UTF_8)));
-        context.broker().cluster().peers().ask(leader, question, Step.class).whenComplete((answer, error) -> {
-            if (error == null) {
-                next.addAll(answer.partitions());
-                next.addAll(open.subList(count, open.size()));
-            } else {
-                String problem = "Not compared: " + FreshetException.of(error).getMessage();
-                open.forEach(progress -> next.add(progress.failed(problem)));
-            }
-            step(leader, new Step(all.link(), all.scope(), next), result);
-        });
+        byte[] request = PeerRequest.encode(new Step(all.link(), all.scope(), open.subList(0, count)));
+        PeerRequest peerRequest =
+                new PeerRequest(SUBJECT, Map.of(REQUEST, new String(request, StandardCharsets.UTF_8)));
+        context.broker()
+                .cluster()
+                .peers()
+                .query(leader, peerRequest, Step.class)
+                .whenComplete((response, error) -> {
+                    if (error == null) {
+                        next.addAll(response.partitions());
+                        next.addAll(open.subList(count, open.size()));
+                    } else {
+                        String problem =
+                                "Not compared: " + FreshetException.of(error).getMessage();
+                        open.forEach(progress -> next.add(progress.failed(problem)));
+                    }
+                    step(leader, new Step(all.link(), all.scope(), next), result);
+                });
     }
 }

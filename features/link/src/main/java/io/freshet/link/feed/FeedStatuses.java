@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.feed;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.context.LinkContext;
 import java.util.Comparator;
 import java.util.List;
@@ -17,20 +17,20 @@ public final class FeedStatuses {
 
     private final LinkContext context;
 
-    record Answer(List<FeedStatus> partitions) {}
+    record Response(List<FeedStatus> partitions) {}
 
     public FeedStatuses(LinkContext context) {
         this.context = context;
     }
 
     /** One status for each fed partition, from its latest leader, sorted. A partition whose leader does not respond is missing. */
-    public CompletableFuture<List<FeedStatus>> ask(String link) {
+    public CompletableFuture<List<FeedStatus>> query(String link) {
         return context.broker()
                 .cluster()
                 .peers()
-                .askAll(new Question(SUBJECT, Map.of(LINK, link)), Answer.class)
-                .thenApply(answers -> answers.byBroker().values().stream()
-                        .flatMap(answer -> answer.partitions().stream())
+                .queryAll(new PeerRequest(SUBJECT, Map.of(LINK, link)), Response.class)
+                .thenApply(responses -> responses.byBroker().values().stream()
+                        .flatMap(response -> response.partitions().stream())
                         .collect(Collectors.toMap(
                                 status -> Map.entry(status.topic(), status.partition()),
                                 status -> status,

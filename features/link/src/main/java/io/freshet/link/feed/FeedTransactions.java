@@ -43,7 +43,7 @@ final class FeedTransactions {
         return sessions.containsKey(id(commits));
     }
 
-    /** The source's end must be checked after this, because a marker may have been on its way. */
+    /** The source's end must be checked after this, because a marker may have been in flight. */
     void recover(Coordinators coordinators, boolean commits) {
         request = coordinators.recover(id(commits));
     }

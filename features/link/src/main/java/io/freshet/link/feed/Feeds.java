@@ -47,11 +47,11 @@ public final class Feeds implements LinkPart {
         context.broker().topics().partitions().writeRules().keep(this::neededFrom);
         context.broker()
                 .endpoints()
-                .questions()
+                .peerRequests()
                 .add(
                         FeedStatuses.SUBJECT,
-                        question -> CompletableFuture.completedFuture(
-                                statuses(question.parameters().getOrDefault(FeedStatuses.LINK, ""))));
+                        request -> CompletableFuture.completedFuture(
+                                statuses(request.parameters().getOrDefault(FeedStatuses.LINK, ""))));
     }
 
     @Override
@@ -70,10 +70,10 @@ public final class Feeds implements LinkPart {
         return feed == null ? 0 : feed.progress().neededFrom();
     }
 
-    private FeedStatuses.Answer statuses(String link) {
+    private FeedStatuses.Response statuses(String link) {
         startIfNeeded();
         work.release();
-        return new FeedStatuses.Answer(refresh().getOrDefault(link, List.of()).stream()
+        return new FeedStatuses.Response(refresh().getOrDefault(link, List.of()).stream()
                 .map(due -> due.feed().progress().status(due.epoch()))
                 .toList());
     }

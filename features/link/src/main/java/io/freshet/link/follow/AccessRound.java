@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.access.Acls;
@@ -90,9 +90,10 @@ final class AccessRound {
         AclScope scope = new AclScope(topics, link.selection().groups(), atSource);
         Set<AclBinding> wanted = narrowed(scope, atSource);
         Set<AclBinding> present = Acls.in(latestImage());
-        Set<String> made = seen.made(link.name(), ACLS);
-        List<AclBinding> own =
-                present.stream().filter(acl -> made.contains(fingerprint(acl))).toList();
+        Set<String> created = seen.created(link.name(), ACLS);
+        List<AclBinding> own = present.stream()
+                .filter(acl -> created.contains(fingerprint(acl)))
+                .toList();
         AclScope selected = new AclScope(topics, link.selection().groups(), own);
         AclPlan plan = AclPlan.of(
                 wanted,
@@ -218,9 +219,9 @@ final class AccessRound {
                 .entities()
                 .forEach((entity, image) ->
                         image.quotas().forEach((key, value) -> present.put(new Quota(entity, key), value)));
-        Set<String> made = seen.made(link.name(), QUOTAS);
+        Set<String> created = seen.created(link.name(), QUOTAS);
         Set<Quota> setHere = present.entrySet().stream()
-                .filter(quota -> !made.contains(fingerprint(quota.getKey(), quota.getValue())))
+                .filter(quota -> !created.contains(fingerprint(quota.getKey(), quota.getValue())))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         if (wanted.keySet().removeIf(quota -> quota.overridesAnyOf(setHere))) {
@@ -286,13 +287,13 @@ final class AccessRound {
     }
 
     /** False if another broker or a change of the link came first. */
-    private boolean record(Links seen, String kind, Set<String> made) {
+    private boolean record(Links seen, String kind, Set<String> created) {
         return seen.link(link.name()).equals(Optional.of(link))
-                && (made.equals(seen.made(link.name(), kind))
+                && (created.equals(seen.created(link.name(), kind))
                         || Calls.await(context.store()
                                 .change(seen)
                                 .put(link)
-                                .putMade(link, kind, made)
+                                .putCreated(link, kind, created)
                                 .commit()));
     }
 
@@ -316,7 +317,7 @@ final class AccessRound {
     /** Fingerprints are stored, so their computation is part of the format. */
     private static String digest(Object... fields) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(Question.encode(fields));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(PeerRequest.encode(fields));
             return Base64.getEncoder().encodeToString(Arrays.copyOf(hash, FINGERPRINT_BYTES));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);

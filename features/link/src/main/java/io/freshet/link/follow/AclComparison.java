@@ -77,8 +77,8 @@ public final class AclComparison {
 
     /** Whether the link has created an ACL. */
     public static Predicate<AclBinding> copiedBy(Link link, Links links) {
-        Set<String> made = links.made(link.name(), AccessRound.ACLS);
-        return acl -> made.contains(AccessRound.fingerprint(acl));
+        Set<String> created = links.created(link.name(), AccessRound.ACLS);
+        return acl -> created.contains(AccessRound.fingerprint(acl));
     }
 
     private void addPermissions(AclBinding acl) {

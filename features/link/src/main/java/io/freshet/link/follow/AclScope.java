@@ -15,8 +15,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Limits the source's ACLs to what a link covers. Whoever controls the source must not gain permissions on anything else in
- * this cluster, so a prefixed or wildcard ACL is narrowed to the linked topics and the selected groups.
+ * Limits the source's ACLs to what a link covers. Control of the source must not grant permissions on anything else in this cluster, so a
+ * prefixed or wildcard ACL is narrowed to the linked topics and the selected groups.
  */
 final class AclScope {
 

@@ -5,7 +5,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's offsets for one partition when the clusters were last compared. Kafka's API does not say when an offset was committed, and a
+ * A group's offsets for one partition when the clusters were last compared. Kafka's API does not expose when an offset was committed, and a
  * reset lowers it, so only a baseline shows which cluster has the group's current position.
  *
  * @param local the offset and the leader epoch in this cluster; empty if there was none

@@ -2,7 +2,7 @@
 package io.freshet.link.follow;
 
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.context.LinkContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,18 +19,18 @@ public final class FollowStatuses {
     }
 
     /** The outcome of the last round. */
-    public CompletableFuture<FollowStatus> ask(String link) {
-        return ask(link, false);
+    public CompletableFuture<FollowStatus> query(String link) {
+        return query(link, false);
     }
 
     /** The outcome of a round that begins after this call. Fails if the round takes more than a few seconds. */
     public CompletableFuture<FollowStatus> refresh(String link) {
-        return ask(link, true);
+        return query(link, true);
     }
 
-    private CompletableFuture<FollowStatus> ask(String link, boolean isFresh) {
-        Question question = new Question(SUBJECT, Map.of("link", link, "fresh", String.valueOf(isFresh)));
-        return broker.cluster().peers().ask(follower(broker), question, FollowStatus.class);
+    private CompletableFuture<FollowStatus> query(String link, boolean isFresh) {
+        PeerRequest request = new PeerRequest(SUBJECT, Map.of("link", link, "fresh", String.valueOf(isFresh)));
+        return broker.cluster().peers().query(follower(broker), request, FollowStatus.class);
     }
 
     /** The unfenced broker with the lowest ID, or -1. */

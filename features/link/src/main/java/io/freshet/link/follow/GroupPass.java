@@ -152,7 +152,7 @@ final class GroupPass {
             return;
         }
         Map<TopicPartition, FeedStatus> feeds = new HashMap<>();
-        Calls.await(new FeedStatuses(context).ask(link.name()))
+        Calls.await(new FeedStatuses(context).query(link.name()))
                 .forEach(feed -> feeds.put(new TopicPartition(feed.topic(), feed.partition()), feed));
         for (GroupOffsets offsets : compared.values()) {
             Map.copyOf(offsets.incoming).forEach((partition, there) -> {

@@ -2,7 +2,7 @@
 package io.freshet.link.follow;
 
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -63,16 +63,16 @@ final class GroupPasses implements AutoCloseable {
         this.context = context;
         this.broker = context.broker();
         this.clusters = clusters;
-        broker.endpoints().questions().add(SUBJECT, question -> {
-            Request request = Question.decode(
-                    StandardCharsets.UTF_8.encode(question.parameters().getOrDefault(REQUEST, "")), Request.class);
+        broker.endpoints().peerRequests().add(SUBJECT, peerRequest -> {
+            Request request = PeerRequest.decode(
+                    StandardCharsets.UTF_8.encode(peerRequest.parameters().getOrDefault(REQUEST, "")), Request.class);
             return Calls.all(enqueue(request)).thenApply(Response::new);
         });
     }
 
     /** The outcome of a pass that begins after this call. It completes within seconds, and never fails. */
     CompletableFuture<GroupOutcome> compare(Link link, Group group) {
-        return ask(coordinator(group), new Request(link.name(), List.of(group), Set.of()))
+        return query(coordinator(group), new Request(link.name(), List.of(group), Set.of()))
                 .thenApply(outcomes -> outcomes.get(0));
     }
 
@@ -82,24 +82,24 @@ final class GroupPasses implements AutoCloseable {
         Map<Integer, List<Group>> byBroker = groups.stream()
                 .collect(Collectors.groupingBy(this::coordinator, Collectors.toCollection(ArrayList::new)));
         while (outcomes.size() < groups.size()) {
-            List<CompletableFuture<List<GroupOutcome>>> asked = new ArrayList<>();
+            List<CompletableFuture<List<GroupOutcome>>> requested = new ArrayList<>();
             byBroker.forEach((brokerId, own) -> {
                 List<Group> next = own.subList(0, Math.min(own.size(), GROUPS_PER_PASS));
-                asked.add(ask(brokerId, new Request(link.name(), List.copyOf(next), returnedTopics)));
+                requested.add(query(brokerId, new Request(link.name(), List.copyOf(next), returnedTopics)));
                 next.clear();
             });
             byBroker.values().removeIf(List::isEmpty);
-            Calls.await(Calls.all(asked)).forEach(outcomes::addAll);
+            Calls.await(Calls.all(requested)).forEach(outcomes::addAll);
         }
         return outcomes;
     }
 
-    private CompletableFuture<List<GroupOutcome>> ask(int brokerId, Request request) {
-        Question question =
-                new Question(SUBJECT, Map.of(REQUEST, new String(Question.encode(request), StandardCharsets.UTF_8)));
+    private CompletableFuture<List<GroupOutcome>> query(int brokerId, Request request) {
+        PeerRequest peerRequest = new PeerRequest(
+                SUBJECT, Map.of(REQUEST, new String(PeerRequest.encode(request), StandardCharsets.UTF_8)));
         return broker.cluster()
                 .peers()
-                .ask(brokerId, question, Response.class)
+                .query(brokerId, peerRequest, Response.class)
                 .thenApply(Response::outcomes)
                 .exceptionally(error -> request.groups.stream()
                         .map(group -> GroupOutcome.failed(group, error))

@@ -2,8 +2,8 @@
 package io.freshet.link.follow;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Replies;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -150,14 +150,14 @@ final class GroupPositions {
                 .thenAccept(all -> handler.handle(new DelegatingRequest(request) {
                     @Override
                     public void respond(AbstractResponse stored) {
-                        Replies.whenDone(
+                        AsyncResponses.whenDone(
                                 request,
                                 CompletableFuture.completedFuture(all),
                                 known -> completed(body, (OffsetFetchResponse) stored, known));
                     }
                 }))
                 .exceptionally(error -> {
-                    Replies.fail(request, error);
+                    AsyncResponses.fail(request, error);
                     return null;
                 });
     }
@@ -179,11 +179,11 @@ final class GroupPositions {
                 .collect(Collectors.groupingBy(
                         compared -> compared.outcome.group().name()));
         List<OffsetFetchResponseGroup> groups = new ArrayList<>();
-        for (OffsetFetchRequestGroup asked : request.groups()) {
-            OffsetFetchResponseGroup group = stored.group(asked.groupId());
+        for (OffsetFetchRequestGroup requested : request.groups()) {
+            OffsetFetchResponseGroup group = stored.group(requested.groupId());
             boolean isKnown = true;
             if (group.errorCode() == Errors.NONE.code()) {
-                for (Compared compared : byGroup.getOrDefault(asked.groupId(), List.of())) {
+                for (Compared compared : byGroup.getOrDefault(requested.groupId(), List.of())) {
                     isKnown &= complete(group, compared);
                 }
             }
@@ -193,7 +193,7 @@ final class GroupPositions {
                     isKnown || request.requireStable()
                             ? group
                             : OffsetFetchResponse.groupError(
-                                    asked, Errors.COORDINATOR_LOAD_IN_PROGRESS, request.version()));
+                                    requested, Errors.COORDINATOR_LOAD_IN_PROGRESS, request.version()));
         }
         return new OffsetFetchResponse.Builder(groups).build(request.version());
     }
@@ -244,7 +244,7 @@ final class GroupPositions {
         });
     }
 
-    /** A share group without a position starts where the source's {@code share.auto.offset.reset} says, which the pass has copied. */
+    /** A share group without a position starts according to the source's {@code share.auto.offset.reset}, which the pass has copied. */
     private CompletableFuture<Long> firstStart(Compared compared, TopicPartition partition) {
         GroupOutcome outcome = compared.outcome;
         if (outcome.status() == GroupOutcome.Status.COMPARED
@@ -317,7 +317,7 @@ final class GroupPositions {
     }
 
     private boolean mayDescribe(KafkaRequest request, ResourceType type, String name) {
-        return broker.endpoints().rights().shows(request, AclOperation.DESCRIBE, type, name);
+        return broker.endpoints().permissions().shows(request, AclOperation.DESCRIBE, type, name);
     }
 
     private String nameOf(String name, Uuid topicId) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
-import io.freshet.broker.api.OwnCall;
+import io.freshet.broker.api.InternalCall;
 import io.freshet.broker.feature.FeatureContext;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ record LocalCommits(FeatureContext broker, Groups groups) {
         var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
         return broker.topics()
                 .groups()
-                .commitOffsets(new OwnCall(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
+                .commitOffsets(new InternalCall(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
                 .handle((response, error) -> error == null
                         && broker.topics().mayServe().getAsBoolean()
                         && response.topics().stream()

@@ -2,7 +2,7 @@
 package io.freshet.link.follow;
 
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +15,10 @@ public record PurgeFailures(Map<String, String> byTopic) {
     private static final long WAIT_MS = 500;
 
     /** From all brokers; empty if one of them is slow. It never fails or blocks. */
-    static CompletableFuture<Map<String, String>> ask(FeatureContext broker) {
+    static CompletableFuture<Map<String, String>> query(FeatureContext broker) {
         CompletableFuture<Map<String, String>> result = broker.cluster()
                 .peers()
-                .askAll(new Question(SUBJECT, Map.of()), PurgeFailures.class)
+                .queryAll(new PeerRequest(SUBJECT, Map.of()), PurgeFailures.class)
                 .thenApply(responses -> {
                     Map<String, String> all = new HashMap<>();
                     responses.byBroker().values().forEach(failures -> all.putAll(failures.byTopic));

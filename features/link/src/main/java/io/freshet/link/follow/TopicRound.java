@@ -57,7 +57,7 @@ final class TopicRound {
     }
 
     void run(Admin source) {
-        var purgeFailures = PurgeFailures.ask(context.broker());
+        var purgeFailures = PurgeFailures.query(context.broker());
         Set<String> atSource = Calls.await(source.listTopics(new ListTopicsOptions().timeoutMs(Calls.TIMEOUT_MS))
                 .names());
         List<LinkedTopic> linked = context.store().current().topicsOf(link.name()).stream()
@@ -171,8 +171,8 @@ final class TopicRound {
         if (!Calls.await(change.commit())) {
             return;
         }
-        // If somebody has created a topic meanwhile, its entry stays: without it, both clusters could order writes.
-        // Copying then finds any local record and reports the topic as diverged.
+        // If a topic was created concurrently, its entry stays: without it, both clusters could order writes. Copying
+        // then finds any local record and reports the topic as diverged.
         create(entries.stream().map(LinkedTopic::name).toList());
     }
 

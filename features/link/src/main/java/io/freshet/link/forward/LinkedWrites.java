@@ -15,7 +15,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects {@link Forwarding} to the broker and to the sources. */
+/** Connects {@link WriteForwarder} to the broker and to the sources. */
 public final class LinkedWrites implements LinkPart {
     private static final long OBSERVATION_PERIOD_MS = 250;
 
@@ -26,7 +26,7 @@ public final class LinkedWrites implements LinkPart {
         FeatureContext broker = context.broker();
         Partitions partitions = broker.topics().partitions();
         writers = new SourceWriters(context.sources(), broker.services().clock());
-        Forwarding forwarding = new Forwarding(
+        WriteForwarder forwarding = new WriteForwarder(
                 context.store(),
                 (link, topic, write) -> writers.of(link)
                         .thenCompose(writer -> writer.send(write, topic.sourceTopicId()))
@@ -36,11 +36,11 @@ public final class LinkedWrites implements LinkPart {
                 broker.services().meters());
         broker.topics().writeRouter().accept(forwarding);
         broker.endpoints()
-                .questions()
+                .peerRequests()
                 .add(
                         WriteStatuses.SUBJECT,
-                        question -> CompletableFuture.completedFuture(new WriteStatuses.Report(forwarding.statuses(
-                                question.parameters().getOrDefault(WriteStatuses.LINK, ""), partitions.open()))));
+                        request -> CompletableFuture.completedFuture(new WriteStatuses.Report(forwarding.statuses(
+                                request.parameters().getOrDefault(WriteStatuses.LINK, ""), partitions.open()))));
         observation = broker.services().scheduler().scheduleRepeatedly(OBSERVATION_PERIOD_MS, () -> {
             Links links = context.store().current();
             forwarding.observe(links.isEmpty() ? List.of() : partitions.open());

@@ -17,9 +17,9 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
 
 /**
- * The result of forwarding a batch, in terms of what the producer is to be told. The source's verdict on the batch is passed on. Errors
- * of the link, such as a missing ACL or topic at the source, would be wrong about this cluster. They become NOT_ENOUGH_REPLICAS, which
- * all producers retry and which says that nothing was written.
+ * The result of forwarding a batch, as it is returned to the producer. The source's result for the batch is passed on. Errors of the link,
+ * such as a missing ACL or topic at the source, do not apply to this cluster. They become NOT_ENOUGH_REPLICAS, which all producers retry
+ * and which means that nothing was written.
  */
 sealed interface Outcome {
     record Accepted(Written written) implements Outcome {}

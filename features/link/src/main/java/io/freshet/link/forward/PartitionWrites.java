@@ -160,7 +160,7 @@ final class PartitionWrites {
 
     /** @param seen read before this call, so that a write either is in flight already or sees its phase */
     synchronized WriteStatus status(Partition current, LinkedTopic seen) {
-        boolean isDrained = Forwarding.holdsWrites(seen)
+        boolean isDrained = WriteForwarder.holdsWrites(seen)
                 && queue.isEmpty()
                 && (seen.phase().isCopied() || current.copy().idleEndOffset().isPresent());
         observe(current);

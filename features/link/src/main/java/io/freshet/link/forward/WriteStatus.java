@@ -31,7 +31,7 @@ public record WriteStatus(
         return new TopicPartition(topic, partition);
     }
 
-    /** For how long nobody is known to have written to the source directly. */
+    /** The time for which no direct write to the source has been observed. */
     public long quietForMs() {
         return directWriteAgoMs < 0 ? observedForMs : directWriteAgoMs;
     }

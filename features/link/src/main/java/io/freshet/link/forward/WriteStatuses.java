@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.forward;
 
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.link.context.LinkContext;
 import io.freshet.metadata.MetadataNode;
 import java.util.List;
@@ -30,9 +30,9 @@ public final class WriteStatuses {
     }
 
     /** Always completes. A partition is missing if its leader did not respond, has not opened it, or is handing it over. */
-    public CompletableFuture<Map<TopicPartition, WriteStatus>> ask(String link) {
-        return peers.askAll(new Question(SUBJECT, Map.of(LINK, link)), Report.class)
-                .thenApply(answers -> answers.byBroker().values().stream()
+    public CompletableFuture<Map<TopicPartition, WriteStatus>> query(String link) {
+        return peers.queryAll(new PeerRequest(SUBJECT, Map.of(LINK, link)), Report.class)
+                .thenApply(responses -> responses.byBroker().values().stream()
                         .flatMap(report -> report.partitions().stream())
                         .filter(this::isOfCurrentLeader)
                         .collect(Collectors.toMap(

@@ -2,7 +2,7 @@
 package io.freshet.link.schemas;
 
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.FreshetException;
 import io.freshet.link.follow.FollowStatuses;
 import io.freshet.link.state.Link;
@@ -55,15 +55,15 @@ public record SchemaStatus(
     }
 
     /** Asks the broker that follows the sources. Empty if the link has no registry. Never fails, and does not block. */
-    public static CompletableFuture<Optional<SchemaStatus>> ask(FeatureContext broker, Link link) {
+    public static CompletableFuture<Optional<SchemaStatus>> query(FeatureContext broker, Link link) {
         if (link.registry().url().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return broker.cluster()
                 .peers()
-                .ask(
+                .query(
                         FollowStatuses.follower(broker),
-                        new Question(SUBJECT, Map.of("link", link.name())),
+                        new PeerRequest(SUBJECT, Map.of("link", link.name())),
                         SchemaStatus.class)
                 .exceptionally(error -> of(
                         link,

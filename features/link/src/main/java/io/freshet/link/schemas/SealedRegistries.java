@@ -2,14 +2,14 @@
 package io.freshet.link.schemas;
 
 import io.freshet.common.FreshetException;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
 import io.freshet.schemas.api.RegistryAddress;
 import java.util.Map;
 
 /** Encrypts the credentials of a link's registry like its other credentials, bound to the registry's URL. Thread-safe; it may block. */
-public record SealedRegistries(Sealing sealing) {
+public record SealedRegistries(SettingsCipher sealing) {
     private static final String ADDRESS = "address";
 
     /** Returns {@code link} with this registry. */
@@ -39,7 +39,7 @@ public record SealedRegistries(Sealing sealing) {
         }
     }
 
-    /** The registry in the form that {@link Sealing} and the exchange of keys take. */
+    /** The registry in the form that {@link SettingsCipher} and the exchange of keys take. */
     public static Link envelope(Link link) {
         return new Link(
                 link.name(),

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.schemas;
 
-import io.freshet.broker.api.Audit;
+import io.freshet.broker.api.AuditLog;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.link.context.LinkContext;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.Links;
 import io.freshet.schemas.access.AllowedRegistries;
@@ -34,7 +34,7 @@ public final class SourceRegistries {
 
     private record Opened(Link.Registry registry, RegistryApi api) {}
 
-    public SourceRegistries(LinkContext context, Sealing sealing) {
+    public SourceRegistries(LinkContext context, SettingsCipher sealing) {
         this.context = context;
         sealed = new SealedRegistries(sealing);
         subjects = new LinkedSubjects(context.store()::current);
@@ -115,7 +115,7 @@ public final class SourceRegistries {
 
         @Override
         public void audit(String change) {
-            Audit.write("Link " + link + " " + change);
+            AuditLog.write("Link " + link + " " + change);
         }
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the URLs that a link makes a broker call, and where it uses the broker's AWS identity. As in Kafka, the lists are system
- * properties, so only whoever starts the broker can change them. They are empty by default.
+ * properties, so they can be changed only at broker startup. They are empty by default.
  */
 public final class AllowedTargets {
     public static final String TOKEN_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
@@ -21,10 +21,10 @@ public final class AllowedTargets {
     /** INVALID unless the settings are valid and this broker may use them. */
     public static void check(SourceSettings settings, String bootstrap) {
         settings.validate();
-        require(TOKEN_URLS, settings.values().get(OAuthLogin.URL), "request tokens from ");
+        require(TOKEN_URLS, settings.values().get(OAuthAuthentication.URL), "request tokens from ");
         if (settings.usesIam()) {
             require(AWS_SOURCES, bootstrap, "use IAM authentication with ");
-            require(AWS_ROLES, settings.values().get(IamLogin.ROLE), "assume the role ");
+            require(AWS_ROLES, settings.values().get(IamAuthentication.ROLE), "assume the role ");
         }
     }
 

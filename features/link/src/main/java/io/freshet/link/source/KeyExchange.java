@@ -2,8 +2,8 @@
 package io.freshet.link.source;
 
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.common.runtime.Threads;
 import io.freshet.link.state.Link;
 import java.time.Duration;
@@ -26,15 +26,15 @@ public final class KeyExchange implements AutoCloseable {
         this.keys = keys;
         this.peers = broker.cluster().peers();
         broker.endpoints()
-                .questions()
-                .add(GET, question -> CompletableFuture.supplyAsync(() -> encoded(value(question)), thread));
+                .peerRequests()
+                .add(GET, request -> CompletableFuture.supplyAsync(() -> encoded(value(request)), thread));
         broker.endpoints()
-                .questions()
-                .add(PUT, question -> CompletableFuture.supplyAsync(() -> add(value(question)), thread));
+                .peerRequests()
+                .add(PUT, request -> CompletableFuture.supplyAsync(() -> add(value(request)), thread));
     }
 
-    private static String value(Question question) {
-        return question.parameters().getOrDefault(VALUE, "");
+    private static String value(PeerRequest request) {
+        return request.parameters().getOrDefault(VALUE, "");
     }
 
     /** Empty if this broker does not have the key, or must not share it. */
@@ -50,17 +50,18 @@ public final class KeyExchange implements AutoCloseable {
 
     /** Sends the link's key to all live brokers, so that it survives this one. The others {@link #fetch} it later. */
     public void share(Link link) {
-        String key = encoded(Sealing.keyId(link));
+        String key = encoded(SettingsCipher.keyId(link));
         if (!key.isEmpty()) {
-            peers.askAll(new Question(PUT, Map.of(VALUE, key)), String.class).join();
+            peers.queryAll(new PeerRequest(PUT, Map.of(VALUE, key)), String.class)
+                    .join();
         }
     }
 
     /** Obtains the link's key from another broker if this one lacks it. */
     public void fetch(Link link) {
-        String id = Sealing.keyId(link);
+        String id = SettingsCipher.keyId(link);
         if (!id.isEmpty() && keys.find(id).isEmpty() && !LinkKeys.isDerived(id)) {
-            peers.askAll(new Question(GET, Map.of(VALUE, id)), String.class).join().byBroker().values().stream()
+            peers.queryAll(new PeerRequest(GET, Map.of(VALUE, id)), String.class).join().byBroker().values().stream()
                     .filter(key -> !key.isEmpty())
                     .findFirst()
                     .ifPresent(this::add);

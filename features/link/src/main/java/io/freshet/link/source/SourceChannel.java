@@ -42,7 +42,7 @@ public final class SourceChannel implements AutoCloseable {
     private final Map<String, CompletableFuture<Topic>> wanted = new HashMap<>();
     private List<Node> brokers = List.of();
     private int nextBroker;
-    private boolean isAsking;
+    private boolean isRequestInFlight;
 
     /** @param topicId {@link Uuid#ZERO_UUID} if the source has no topic IDs */
     public record Leader(Node node, Optional<Integer> leaderEpoch, Uuid topicId) {}
@@ -100,7 +100,7 @@ public final class SourceChannel implements AutoCloseable {
      */
     public CompletableFuture<Leader> leader(TopicPartition partition) {
         CompletableFuture<Topic> topic = lookUp(partition.topic());
-        askForWanted();
+        requestWanted();
         return topic.thenApply(found -> {
             Leader leader = found.leaders.get(partition.partition());
             if (leader != null) {
@@ -138,41 +138,43 @@ public final class SourceChannel implements AutoCloseable {
     }
 
     /** One request is in flight at a time, for all topics that were wanted meanwhile. */
-    private void askForWanted() {
-        Map<String, CompletableFuture<Topic>> asked;
+    private void requestWanted() {
+        Map<String, CompletableFuture<Topic>> requested;
         List<Node> candidates;
         synchronized (this) {
-            if (isAsking || wanted.isEmpty()) {
+            if (isRequestInFlight || wanted.isEmpty()) {
                 return;
             }
-            isAsking = true;
-            asked = Map.copyOf(wanted);
+            isRequestInFlight = true;
+            requested = Map.copyOf(wanted);
             wanted.clear();
             candidates = new ArrayList<>(bootstrap);
             candidates.addAll(brokers);
         }
-        ask(List.copyOf(asked.keySet()), candidates, candidates.size()).whenComplete((response, error) -> {
+        query(List.copyOf(requested.keySet()), candidates, candidates.size()).whenComplete((response, error) -> {
             synchronized (this) {
-                isAsking = false;
+                isRequestInFlight = false;
                 brokers = error == null ? List.copyOf(response.brokers()) : brokers;
             }
             if (error == null) {
-                response.topicMetadata().forEach(topic -> complete(asked.get(topic.topic()), topic, response));
+                response.topicMetadata().forEach(topic -> complete(requested.get(topic.topic()), topic, response));
             }
             FreshetException failure = error != null
                     ? FreshetException.of(error)
                     : new FreshetException(ErrorKind.UNAVAILABLE, "The source did not describe the topic; retry");
-            asked.values().forEach(topic -> topic.completeExceptionally(failure));
-            askForWanted();
+            requested.values().forEach(topic -> topic.completeExceptionally(failure));
+            requestWanted();
         });
     }
 
-    private CompletableFuture<MetadataResponse> ask(List<String> names, List<Node> candidates, int attempts) {
+    private CompletableFuture<MetadataResponse> query(List<String> names, List<Node> candidates, int attempts) {
         return send(pick(candidates, 0), METADATA_CONNECTION, new MetadataRequest.Builder(names, false))
                 .thenApply(response -> requireSource((MetadataResponse) response.responseBody()))
                 .exceptionallyCompose(error -> {
                     pick(candidates, 1);
-                    return attempts > 1 ? ask(names, candidates, attempts - 1) : CompletableFuture.failedFuture(error);
+                    return attempts > 1
+                            ? query(names, candidates, attempts - 1)
+                            : CompletableFuture.failedFuture(error);
                 });
     }
 

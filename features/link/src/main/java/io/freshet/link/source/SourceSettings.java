@@ -24,8 +24,8 @@ public record SourceSettings(Map<String, String> values) {
     public static final String USERNAME = "sasl.username";
     public static final String PASSWORD = "sasl.password";
     public static final String IS_TOKEN = "sasl.tokenauth";
-    public static final Set<String> MECHANISMS =
-            Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAuthLogin.MECHANISM, IamLogin.MECHANISM);
+    public static final Set<String> MECHANISMS = Set.of(
+            "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAuthAuthentication.MECHANISM, IamAuthentication.MECHANISM);
     /** The key of a JAAS option is this prefix and its name. */
     public static final String OPTION_PREFIX = "sasl.";
 
@@ -47,7 +47,7 @@ public record SourceSettings(Map<String, String> values) {
         Set<String> unknown = new TreeSet<>(values.keySet());
         unknown.removeAll(TLS_KEYS);
         unknown.removeAll(OTHER_KEYS);
-        unknown.removeIf(login()::supports);
+        unknown.removeIf(authentication()::supports);
         if (!unknown.isEmpty()) {
             throw invalid("links do not support " + unknown + "; remove these settings");
         }
@@ -66,16 +66,16 @@ public record SourceSettings(Map<String, String> values) {
             throw invalid(MECHANISM + " must be one of " + new TreeSet<>(MECHANISMS));
         }
         if (usesSasl()) {
-            login().forClient(values);
+            authentication().forClient(values);
         }
     }
 
-    private SaslLogin login() {
+    private SaslAuthentication authentication() {
         return switch (String.valueOf(values.get(MECHANISM))) {
-            case OAuthLogin.MECHANISM -> new OAuthLogin();
-            case IamLogin.MECHANISM -> new IamLogin();
-            case "PLAIN" -> new PasswordLogin(PlainLoginModule.class);
-            default -> new PasswordLogin(ScramLoginModule.class);
+            case OAuthAuthentication.MECHANISM -> new OAuthAuthentication();
+            case IamAuthentication.MECHANISM -> new IamAuthentication();
+            case "PLAIN" -> new PasswordAuthentication(PlainLoginModule.class);
+            default -> new PasswordAuthentication(ScramLoginModule.class);
         };
     }
 
@@ -92,7 +92,7 @@ public record SourceSettings(Map<String, String> values) {
     }
 
     public boolean usesIam() {
-        return usesSasl() && IamLogin.MECHANISM.equals(values.get(MECHANISM));
+        return usesSasl() && IamAuthentication.MECHANISM.equals(values.get(MECHANISM));
     }
 
     /** Whether the link has an identity at the source. */
@@ -102,7 +102,7 @@ public record SourceSettings(Map<String, String> values) {
 
     /** Only the source knows the principal for certain. It has no name if the settings suggest none. */
     public String likelyPrincipal() {
-        return "User:" + values.getOrDefault(USERNAME, values.getOrDefault(OAuthLogin.CLIENT_ID, ""));
+        return "User:" + values.getOrDefault(USERNAME, values.getOrDefault(OAuthAuthentication.CLIENT_ID, ""));
     }
 
     public boolean usesTls() {
@@ -125,7 +125,7 @@ public record SourceSettings(Map<String, String> values) {
         }
         if (usesSasl()) {
             client.put(MECHANISM, values.getOrDefault(MECHANISM, ""));
-            client.putAll(login().forClient(values));
+            client.putAll(authentication().forClient(values));
         }
         return Map.copyOf(client);
     }

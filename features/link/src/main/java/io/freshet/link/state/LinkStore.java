@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.state;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.command.CatalogCommandTypes.EntryChange;
@@ -70,9 +70,9 @@ public final class LinkStore {
             return set(Links.INCIDENTS + topic.name(), encode(incidents));
         }
 
-        /** Replaces {@link Links#made}. */
-        public Change putMade(Link link, String kind, Set<String> fingerprints) {
-            String prefix = Links.MADE + link.name() + "/" + kind + "/";
+        /** Replaces {@link Links#created}. */
+        public Change putCreated(Link link, String kind, Set<String> fingerprints) {
+            String prefix = Links.CREATED + link.name() + "/" + kind + "/";
             removeAll(prefix);
             List<String> sorted = fingerprints.stream().sorted().toList();
             for (int i = 0; i < sorted.size(); i += FINGERPRINTS_PER_ENTRY) {
@@ -88,7 +88,7 @@ public final class LinkStore {
         }
 
         public Change remove(Link link) {
-            removeAll(Links.MADE + link.name() + "/");
+            removeAll(Links.CREATED + link.name() + "/");
             return set(Links.LINK + link.name(), null);
         }
 
@@ -114,6 +114,6 @@ public final class LinkStore {
     }
 
     private static String encode(Object value) {
-        return new String(Question.encode(value), StandardCharsets.UTF_8);
+        return new String(PeerRequest.encode(value), StandardCharsets.UTF_8);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.state;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.CatalogEntries;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Links {
     static final String LINK = "link/";
     static final String TOPIC = "topic/";
-    static final String MADE = "made/";
+    static final String CREATED = "made/";
     static final String INCIDENTS = "incidents/";
 
     private final CatalogEntries entries;
@@ -42,7 +42,7 @@ public final class Links {
     }
 
     private static <T> T decode(String json, Class<T> type) {
-        return Question.decode(StandardCharsets.UTF_8.encode(json), type);
+        return PeerRequest.decode(StandardCharsets.UTF_8.encode(json), type);
     }
 
     CatalogEntries entries() {
@@ -93,8 +93,8 @@ public final class Links {
     }
 
     /** Fingerprints of the ACLs or quotas that a link has created. */
-    public Set<String> made(String link, String kind) {
-        return entries.startingWith(MADE + link + "/" + kind + "/").values().stream()
+    public Set<String> created(String link, String kind) {
+        return entries.startingWith(CREATED + link + "/" + kind + "/").values().stream()
                 .flatMap(chunk -> Stream.of(chunk.split(" ")))
                 .collect(Collectors.toSet());
     }

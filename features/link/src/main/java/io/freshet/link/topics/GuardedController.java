@@ -88,8 +88,8 @@ record GuardedController(ClusterController direct, ReservedNames names, TopicRul
     }
 
     @Override
-    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q question) {
-        return direct.submit(type, question);
+    public <Q, A> CompletableFuture<A> submit(CommandType<Q, A> type, Q request) {
+        return direct.submit(type, request);
     }
 
     private static <K, V> CompletableFuture<Map<K, ApiError>> guard(

@@ -38,10 +38,10 @@ record SourceCalls(LinkContext context) {
     /** Describes the topics in one request, and returns a lookup of each result. */
     static Function<String, CompletableFuture<TopicDescription>> describe(
             CompletableFuture<Admin> source, Set<String> topics) {
-        var asked = source.thenApply(
+        var requested = source.thenApply(
                 admin -> admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS))
                         .topicNameValues());
-        return topic -> asked.thenCompose(
+        return topic -> requested.thenCompose(
                 results -> Objects.requireNonNull(results.get(topic)).toCompletionStage());
     }
 }

@@ -30,14 +30,14 @@ public final class TopicAdministration implements LinkPart {
                 .use(request -> context.store().current().isEmpty() || isFromLink(broker, request) ? direct : guarded);
         broker.topics().partitions().writeRules().useDeleter(new LinkedDeleter(context, calls, purges));
         broker.endpoints()
-                .questions()
-                .add(PurgeFailures.SUBJECT, question -> CompletableFuture.completedFuture(purges.failures()));
+                .peerRequests()
+                .add(PurgeFailures.SUBJECT, request -> CompletableFuture.completedFuture(purges.failures()));
     }
 
     private static boolean isFromLink(FeatureContext broker, KafkaRequest request) {
         return TopicScope.CLIENT_ID.equals(request.header().clientId())
                 && broker.endpoints()
-                        .rights()
+                        .permissions()
                         .shows(request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     }
 

@@ -144,7 +144,7 @@ public final class Batches {
                                 .setPartition(partition.partition())
                                 .setFetchOffset(offset)
                                 .setPartitionMaxBytes(4 << 20)))));
-        FetchResponseData response = (FetchResponseData) connection.ask(ApiKeys.FETCH, FETCH_VERSION, request);
+        FetchResponseData response = (FetchResponseData) connection.sendRequest(ApiKeys.FETCH, FETCH_VERSION, request);
         FetchResponseData.PartitionData data =
                 response.responses().get(0).partitions().get(0);
         Errors.forCode(data.errorCode()).maybeThrow();

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.copy.CopyStatus;
 import io.freshet.link.copy.CopyStatuses;
 import io.freshet.link.state.Link;
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init")
 class CopyingST {
     @TempDir
-    static Path folder;
+    static Path dir;
 
     private static SourceKafka source;
     private static LinkedCluster cluster;
@@ -59,8 +59,8 @@ class CopyingST {
     @BeforeAll
     static void start() throws Exception {
         source = SourceKafka.start(
-                Files.createDirectory(folder.resolve("source")), Map.of("log.cleaner.backoff.ms", "200"));
-        cluster = new LinkedCluster(Files.createDirectory(folder.resolve("target")), 1, Map.of());
+                Files.createDirectory(dir.resolve("source")), Map.of("log.cleaner.backoff.ms", "200"));
+        cluster = new LinkedCluster(Files.createDirectory(dir.resolve("target")), 1, Map.of());
         link = cluster.putLink(source, Link.Selection.NONE);
     }
 
@@ -237,7 +237,7 @@ class CopyingST {
     /** Replaces the files of the stopped source's partition with an empty segment. */
     private static void emptyLog(String topic, long startOffset) throws IOException {
         Path directory;
-        try (Stream<Path> paths = Files.walk(folder.resolve("source"))) {
+        try (Stream<Path> paths = Files.walk(dir.resolve("source"))) {
             directory = paths.filter(path -> path.endsWith(topic + "-0"))
                     .findFirst()
                     .orElseThrow();
@@ -273,13 +273,14 @@ class CopyingST {
 
     private static List<CopyStatus> statuses(String topic) throws IOException {
         EnvelopeRequestData request = new EnvelopeRequestData()
-                .setRequestData(
-                        ByteBuffer.wrap(Question.encode(new Question("link-copy-status", Map.of("link", link.name())))))
+                .setRequestData(ByteBuffer.wrap(
+                        PeerRequest.encode(new PeerRequest("link-copy-status", Map.of("link", link.name())))))
                 .setRequestPrincipal(new byte[0])
                 .setClientHostAddress(new byte[0]);
         try (DirectConnection connection = new DirectConnection(cluster.bootstrap(), Duration.ofSeconds(30))) {
-            EnvelopeResponseData response = (EnvelopeResponseData) connection.ask(ApiKeys.ENVELOPE, (short) 0, request);
-            return Question.decode(response.responseData(), CopyStatuses.Report.class).partitions().stream()
+            EnvelopeResponseData response =
+                    (EnvelopeResponseData) connection.sendRequest(ApiKeys.ENVELOPE, (short) 0, request);
+            return PeerRequest.decode(response.responseData(), CopyStatuses.Report.class).partitions().stream()
                     .filter(status -> status.topic().equals(topic))
                     .toList();
         }

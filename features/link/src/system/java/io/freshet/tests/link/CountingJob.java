@@ -25,7 +25,7 @@ import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.apache.kafka.streams.state.Stores;
 
 /** An exactly-once Kafka Streams job that repartitions records and counts them in RocksDB. */
-record CountingJob(String input, Path stateFolder) {
+record CountingJob(String input, Path stateDirectory) {
     static final int RECORDS = 50;
 
     /** What an instance read from the changelog before it began to count. */
@@ -64,12 +64,12 @@ record CountingJob(String input, Path stateFolder) {
                         "statestore.cache.max.bytes",
                         0,
                         "state.dir",
-                        stateFolder.resolve(instance).toString())));
+                        stateDirectory.resolve(instance).toString())));
         Restoration restoration = new Restoration();
         streams.setGlobalStateRestoreListener(restoration);
         try {
             streams.start();
-            await("the job counts").atMost(MovedClient.PATIENCE).until(() -> counts.size() >= RECORDS);
+            await("the job counts").atMost(MovedClient.TIMEOUT).until(() -> counts.size() >= RECORDS);
         } finally {
             streams.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
         }

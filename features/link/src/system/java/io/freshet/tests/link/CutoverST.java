@@ -46,9 +46,9 @@ class CutoverST {
     private static LinkedCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(folder.resolve("kafka"));
-        cluster = new LinkedCluster(folder.resolve("freshet"), 2, Map.of());
+    static void start(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(directory.resolve("kafka"));
+        cluster = new LinkedCluster(directory.resolve("freshet"), 2, Map.of());
         // The command also separates the producer IDs of the two clusters.
         assertThat(MigrationST.runLink(cluster.bootstrap(), "create", "--source", source.bootstrap()))
                 .isZero();

@@ -61,10 +61,10 @@ class FollowingST {
     private static LinkedCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(folder.resolve("kafka"));
+    static void start(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(directory.resolve("kafka"));
         cluster = new LinkedCluster(
-                folder.resolve("freshet"),
+                directory.resolve("freshet"),
                 3,
                 Map.of(
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -50,16 +50,16 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class ForwardingST {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private SourceKafka source;
     private LinkedCluster cluster;
     private KafkaProducer<String, String> olderThanLink;
 
     @BeforeAll
-    void link(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(Files.createDirectory(folder.resolve("source")));
-        cluster = new LinkedCluster(Files.createDirectory(folder.resolve("freshet")), 2, Map.of());
+    void link(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(Files.createDirectory(directory.resolve("source")));
+        cluster = new LinkedCluster(Files.createDirectory(directory.resolve("freshet")), 2, Map.of());
         cluster.brokers.createTopic("ordinary", 1, 1);
         olderThanLink = producer(Map.of());
         olderThanLink.send(new ProducerRecord<>("ordinary", "first")).get();
@@ -116,9 +116,9 @@ class ForwardingST {
     }
 
     @Test
-    void kcatWritesWithEachKindOfAcknowledgment(@TempDir Path folder) throws Exception {
+    void kcatWritesWithEachKindOfAcknowledgment(@TempDir Path directory) throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/kcat")), "kcat is not installed");
-        Path input = Files.write(folder.resolve("input"), numbers(500, 1));
+        Path input = Files.write(directory.resolve("input"), numbers(500, 1));
         for (String setting : List.of("acks=0", "acks=1", "enable.idempotence=true")) {
             String topic = linkedTopic(1);
             String command = "kcat -P -z zstd -X batch.num.messages=20 -b %s -t %s -X %s"
@@ -136,7 +136,7 @@ class ForwardingST {
         String topic = linkedTopic(1);
         MemoryRecords batch = MemoryRecords.withIdempotentRecords(
                 Compression.NONE, (1L << 40) + 999_999, (short) 0, 0, new SimpleRecord(new byte[1]));
-        await().atMost(PATIENCE).until(() -> produce(topic, batch) == 0);
+        await().atMost(TIMEOUT).until(() -> produce(topic, batch) == 0);
         assertThat(produce(topic, batch)).isZero();
         Batches.awaitEqual(source.admin(), cluster.admin(), topic);
         cluster.setPhase(topic, Phase.SWITCHING);
@@ -198,7 +198,7 @@ class ForwardingST {
                 .all()
                 .get();
         try (var producer = producer(Map.of("enable.idempotence", false, "retries", 0))) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThatThrownBy(() -> producer.send(new ProducerRecord<>(topic, "x"))
                                     .get())
                             .hasMessageContaining("deleted and created again"));
@@ -227,8 +227,8 @@ class ForwardingST {
                         .setName(topic)
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(batch))));
         String leader = cluster.brokers.server(cluster.brokers.leader(topic, 0)).bootstrap();
-        try (DirectConnection connection = new DirectConnection(leader, PATIENCE)) {
-            var response = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, (short) 3, request);
+        try (DirectConnection connection = new DirectConnection(leader, TIMEOUT)) {
+            var response = (ProduceResponseData) connection.sendRequest(ApiKeys.PRODUCE, (short) 3, request);
             return response.responses()
                     .iterator()
                     .next()
@@ -249,7 +249,7 @@ class ForwardingST {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
-            await().pollInSameThread().atMost(PATIENCE).until(() -> {
+            await().pollInSameThread().atMost(TIMEOUT).until(() -> {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(record.value()));
                 return values.size() >= count;
             });

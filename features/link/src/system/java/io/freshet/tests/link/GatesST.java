@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each step that would lose, skip or strand something says so, and needs an acceptance. */
+/** Each step that would lose, skip or strand something reports the risk and requires explicit acceptance. */
 @LongRun
 @Slow.Link
 class GatesST {
@@ -32,10 +32,11 @@ class GatesST {
     private static LinkedCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         source = SourceKafka.start(
-                folder.resolve("kafka"), Map.of("offset.metadata.max.bytes", "16384", "log.cleaner.backoff.ms", "200"));
-        cluster = new LinkedCluster(folder.resolve("freshet"), 1, Map.of("group.initial.rebalance.delay.ms", "0"));
+                directory.resolve("kafka"),
+                Map.of("offset.metadata.max.bytes", "16384", "log.cleaner.backoff.ms", "200"));
+        cluster = new LinkedCluster(directory.resolve("freshet"), 1, Map.of("group.initial.rebalance.delay.ms", "0"));
     }
 
     @AfterAll
@@ -159,9 +160,9 @@ class GatesST {
     }
 
     @Test
-    void writesThatTheSourceHasNotReplicatedBlockTheSwitch(@TempDir Path folder) throws Exception {
-        try (SourceKafka leader = SourceKafka.start(folder.resolve("leader"), Map.of());
-                SourceKafka follower = leader.addBroker(folder.resolve("follower"), 2, Map.of())) {
+    void writesThatTheSourceHasNotReplicatedBlockTheSwitch(@TempDir Path directory) throws Exception {
+        try (SourceKafka leader = SourceKafka.start(directory.resolve("leader"), Map.of());
+                SourceKafka follower = leader.addBroker(directory.resolve("follower"), 2, Map.of())) {
             TopicPartition partition = new TopicPartition("unreplicated", 0);
             eventually(() -> leader.admin()
                     .createTopics(List.of(new NewTopic(partition.topic(), Map.of(0, List.of(1, 2)))

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinkRehearsalST {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private Path folder;
+    private Path directory;
     private SourceKafka source;
     private Cluster cluster;
     private Admin admin;
@@ -46,11 +46,11 @@ class LinkRehearsalST {
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        source = SourceKafka.start(folder.resolve("kafka"));
+        directory = temporary;
+        source = SourceKafka.start(directory.resolve("kafka"));
         cluster = Cluster.start(
                 FreshetProcess.distribution(),
-                Files.createDirectory(folder.resolve("freshet")),
+                Files.createDirectory(directory.resolve("freshet")),
                 3,
                 Map.of(
                         "wal.lanes",
@@ -79,8 +79,8 @@ class LinkRehearsalST {
 
     @Test
     void aRehearsalSurvivesLeaderChangesAndAKill() throws Exception {
-        Path victim = folder.resolve("victim");
-        Path output = folder.resolve("result.json");
+        Path victim = directory.resolve("victim");
+        Path output = directory.resolve("result.json");
         Process rehearsal = rehearse(output, "--output", "json", "--kill-with", "echo $FRESHET_BROKER > " + victim);
         try {
             await().atMost(TIMEOUT)
@@ -108,7 +108,7 @@ class LinkRehearsalST {
 
     @Test
     void anInterruptedRehearsalCleansUp() throws Exception {
-        Path output = folder.resolve("result.txt");
+        Path output = directory.resolve("result.txt");
         Process rehearsal = rehearse(output);
         try {
             await().atMost(TIMEOUT)

@@ -27,12 +27,12 @@ public final class LinkedCluster implements AutoCloseable {
 
     public final BrokersInOneProcess brokers;
 
-    public LinkedCluster(Path folder, int size, Map<String, String> overrides) {
-        brokers = new BrokersInOneProcess(folder, size, overrides);
+    public LinkedCluster(Path directory, int size, Map<String, String> overrides) {
+        brokers = new BrokersInOneProcess(directory, size, overrides);
     }
 
-    public LinkedCluster(Path folder, int size, Map<String, String> overrides, LocalZones zones) {
-        brokers = new BrokersInOneProcess(folder, size, overrides, zones);
+    public LinkedCluster(Path directory, int size, Map<String, String> overrides, LocalZones zones) {
+        brokers = new BrokersInOneProcess(directory, size, overrides, zones);
     }
 
     public String bootstrap() {

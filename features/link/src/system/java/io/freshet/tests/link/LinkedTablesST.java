@@ -66,11 +66,11 @@ class LinkedTablesST {
     private static String http;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(folder.resolve("kafka"));
+    static void start(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(directory.resolve("kafka"));
         http = "127.0.0.1:" + SourceKafka.freePort();
         cluster = new LinkedCluster(
-                folder.resolve("freshet"),
+                directory.resolve("freshet"),
                 1,
                 Map.of("http.listener", http, "table.writer.process", "false", "log.cleaner.backoff.ms", "1000"));
         run("link", "create", LinkedCluster.LINK, "--source", source.bootstrap());

@@ -72,9 +72,9 @@ class ManyLinkedPartitionsST {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aThousandPartitionsAreCopiedSwitchedAndReturnedUnderLoad(@TempDir Path folder) throws Exception {
-        try (SourceKafka kafka = SourceKafka.start(folder.resolve("kafka"), Map.of());
-                LinkedCluster freshet = new LinkedCluster(folder.resolve("freshet"), 2, Map.of())) {
+    void aThousandPartitionsAreCopiedSwitchedAndReturnedUnderLoad(@TempDir Path directory) throws Exception {
+        try (SourceKafka kafka = SourceKafka.start(directory.resolve("kafka"), Map.of());
+                LinkedCluster freshet = new LinkedCluster(directory.resolve("freshet"), 2, Map.of())) {
             source = kafka;
             cluster = freshet;
             fill();
@@ -85,7 +85,7 @@ class ManyLinkedPartitionsST {
             awaitTrue(this::isCopied);
             awaitTrue(() -> isCommitted(cluster.admin(), 1));
             print("copied in %d ms", msSince(start));
-            idle("copying", folder);
+            idle("copying", directory);
             start = System.nanoTime();
             assertThat(status().topics())
                     .allSatisfy(topic -> assertThat(topic.problems()).isEmpty());
@@ -109,7 +109,7 @@ class ManyLinkedPartitionsST {
             start = System.nanoTime();
             awaitTrue(() -> ends(source.admin()).equals(ends(cluster.admin())));
             print("the feed caught up in %d ms", msSince(start));
-            idle("switched", folder);
+            idle("switched", directory);
             commit(cluster.admin(), 5);
             succeed("finish");
 
@@ -199,9 +199,9 @@ class ManyLinkedPartitionsST {
     }
 
     /** The requests of an idle link must not grow with its partitions. */
-    private void idle(String phase, Path folder) throws Exception {
+    private void idle(String phase, Path directory) throws Exception {
         var system = (com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        try (JMXConnector jmx = connectToSource(folder)) {
+        try (JMXConnector jmx = connectToSource(directory)) {
             long requests = requests(jmx);
             long cpuNanos = system.getProcessCpuTime();
             long start = System.nanoTime();
@@ -215,10 +215,10 @@ class ManyLinkedPartitionsST {
     }
 
     @SuppressWarnings("BanJNDI") // the address is that of the source, which this test started
-    private static JMXConnector connectToSource(Path folder) throws Exception {
+    private static JMXConnector connectToSource(Path directory) throws Exception {
         // The operating system shortens long command lines, but the JVM reports its main class and arguments.
         VirtualMachine jvm = VirtualMachine.attach(VirtualMachine.list().stream()
-                .filter(found -> found.displayName().contains(folder.toString()))
+                .filter(found -> found.displayName().contains(directory.toString()))
                 .findFirst()
                 .orElseThrow());
         try {

@@ -66,14 +66,14 @@ record MigrationFaults(Cluster cluster, Admin admin, InterceptingProxy proxy, St
 
     /** The roles are kept apart where possible. */
     private int find(Victim role) throws Exception {
-        int controller = await().atMost(MovedClient.PATIENCE)
+        int controller = await().atMost(MovedClient.TIMEOUT)
                 .until(cluster::controller, OptionalInt::isPresent)
                 .getAsInt();
         return switch (role) {
             case CONTROLLER -> controller;
             case DRIVER -> controller % cluster.ids().size() + 1;
             case LEADER ->
-                await().atMost(MovedClient.PATIENCE)
+                await().atMost(MovedClient.TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> leaderOtherThan(controller), id -> id > 0);
         };

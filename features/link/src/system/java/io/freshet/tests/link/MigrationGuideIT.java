@@ -42,7 +42,7 @@ class MigrationGuideIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String page;
     private final String topic = "orders";
@@ -52,9 +52,9 @@ class MigrationGuideIT {
     void aTopicIsCopiedSwitchedReturnedAndFinished() throws Exception {
         String kafka = "127.0.0.1:" + SourceKafka.freePort();
         String freshet = "127.0.0.1:" + SourceKafka.freePort();
-        try (SourceKafka source = SourceKafka.start(folder.resolve("kafka"), secured(kafka, "user_link=secret"));
+        try (SourceKafka source = SourceKafka.start(directory.resolve("kafka"), secured(kafka, "user_link=secret"));
                 BrokersInOneProcess cluster =
-                        new SaslBrokers(folder.resolve("freshet"), List.of(freshet), secured(freshet, "")).brokers) {
+                        new SaslBrokers(directory.resolve("freshet"), List.of(freshet), secured(freshet, "")).brokers) {
             source.admin()
                     .createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
                     .all()
@@ -157,14 +157,14 @@ class MigrationGuideIT {
                     " " + file.getKey(),
                     " "
                             + Files.write(
-                                    folder.resolve(file.getKey()),
+                                    directory.resolve(file.getKey()),
                                     as(file.getValue()).entrySet().stream()
                                             .map(Object::toString)
                                             .toList()));
         }
     }
 
-    /** Runs the first block of commands below the heading. As the guide says, a failed check is repeated. */
+    /** Runs the first block of commands below the heading. A failed check is retried, as the guide instructs. */
     private void follow(String heading) throws Exception {
         String section = page.split("\n## " + heading + "\n", 2)[1];
         for (String line :

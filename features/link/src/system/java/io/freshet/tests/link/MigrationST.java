@@ -44,7 +44,7 @@ class MigrationST {
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private SourceKafka source;
     private Cluster cluster;
@@ -89,13 +89,13 @@ class MigrationST {
     }
 
     private void migrate(Map<String, String> wal) throws Exception {
-        System.out.println("Seed " + seed + ", logs in " + folder);
+        System.out.println("Seed " + seed + ", logs in " + directory);
         startClusters(wal);
         String topic = source.createTopic("orders", MovedProducer.PARTITIONS, Map.of());
-        CountingJob job = new CountingJob(source.createTopic(topic + "-in", 1, Map.of()), folder.resolve("streams"));
+        CountingJob job = new CountingJob(source.createTopic(topic + "-in", 1, Map.of()), directory.resolve("streams"));
         job.run("first", source.bootstrap(), 0);
         job.run("second", source.bootstrap(), CountingJob.RECORDS);
-        HistoryWriter history = open(HistoryWriter.create(folder.resolve("history.jsonl")));
+        HistoryWriter history = open(HistoryWriter.create(directory.resolve("history.jsonl")));
         startClients(topic, history);
 
         InterceptingProxy proxy = open(new InterceptingProxy(source.bootstrap()));
@@ -103,7 +103,7 @@ class MigrationST {
         link("create", "--source", hasFaults ? proxy.bootstrap() : source.bootstrap());
         step("copy", Victim.CONTROLLER, () -> {
             link("add", "--topics", topic + ".*", "--groups", topic + ".*");
-            await().atMost(MovedClient.PATIENCE)
+            await().atMost(MovedClient.TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> admin.listTopics().names().get().contains(topic));
         });
@@ -135,7 +135,7 @@ class MigrationST {
         System.out.println("Both clusters have the same batches");
         link("finish");
         resume(job);
-        judge(topic, history);
+        evaluate(topic, history);
     }
 
     /** The first instance has a checkpoint from Kafka, so it must restore only what the second instance added there. */
@@ -147,14 +147,14 @@ class MigrationST {
     }
 
     private void startClusters(Map<String, String> wal) throws Exception {
-        source = open(SourceKafka.start(folder.resolve("kafka")));
+        source = open(SourceKafka.start(directory.resolve("kafka")));
         Map<String, String> settings = new java.util.HashMap<>(wal);
         settings.put("offsets.topic.num.partitions", "3");
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");
         cluster = open(Cluster.start(
                 FreshetProcess.distribution(),
-                Files.createDirectory(folder.resolve("freshet")),
+                Files.createDirectory(directory.resolve("freshet")),
                 3,
                 settings,
                 Map.of()));
@@ -185,7 +185,7 @@ class MigrationST {
     /** A group's first member waits for its offsets for only a few seconds, which an outage can exceed. */
     private void awaitGroupOffsets() {
         await("the group's offsets are copied")
-                .atMost(MovedClient.PATIENCE)
+                .atMost(MovedClient.TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(offsets(admin)).isEqualTo(offsets(source.admin())));
@@ -242,7 +242,7 @@ class MigrationST {
     /** Repeats {@code freshet link COMMAND} until it succeeds, as an operator would. */
     private void link(String... command) {
         await("freshet link " + String.join(" ", command))
-                .atMost(MovedClient.PATIENCE)
+                .atMost(MovedClient.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() -> runLink(cluster.bootstrap(), command) == 0);
@@ -266,7 +266,7 @@ class MigrationST {
         return (int) run.invoke(null, (Object) arguments);
     }
 
-    private void judge(String topic, HistoryWriter history) throws Exception {
+    private void evaluate(String topic, HistoryWriter history) throws Exception {
         Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, MovedProducer.PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
@@ -274,14 +274,14 @@ class MigrationST {
                 .mapToLong(end -> end.offset())
                 .sum();
         await("the group reads to the end")
-                .atMost(MovedClient.PATIENCE)
+                .atMost(MovedClient.TIMEOUT)
                 .until(() -> offsets(admin).values().stream()
                                 .mapToLong(Long::longValue)
                                 .sum()
                         == records);
         group.stop();
         history.close();
-        Checker.Verdict verdict = HistoryReader.check(folder.resolve("history.jsonl"));
+        Checker.Verdict verdict = HistoryReader.check(directory.resolve("history.jsonl"));
         System.out.printf(
                 "%s%nThe group read %d of %d records; anomalies: %s%n",
                 verdict.totals(), group.records(), records, verdict.findings());

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A client that is restarted with different bootstrap servers, and stays one process in the history. Driven by one thread. */
 abstract class MovedClient implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     final String name;
     private final AtomicLong rounds = new AtomicLong();
@@ -56,13 +56,13 @@ abstract class MovedClient implements AutoCloseable {
     /** Fails if the client has failed. Returns at once if it is stopped. */
     final void awaitProgress() {
         long wanted = rounds.get() + 3;
-        await(name + " makes progress").atMost(PATIENCE).until(() -> run.isDone() || rounds.get() >= wanted);
+        await(name + " makes progress").atMost(TIMEOUT).until(() -> run.isDone() || rounds.get() >= wanted);
         run.getNow(null);
     }
 
     final void stop() throws Exception {
         isStopping = true;
-        run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override

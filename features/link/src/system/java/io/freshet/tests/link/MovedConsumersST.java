@@ -33,9 +33,9 @@ class MovedConsumersST {
     private static LinkedCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         source = SourceKafka.start(
-                folder.resolve("kafka"),
+                directory.resolve("kafka"),
                 Map.of(
                         "share.coordinator.state.topic.replication.factor",
                         "1",
@@ -44,7 +44,7 @@ class MovedConsumersST {
                         "share.coordinator.state.topic.num.partitions",
                         "1"));
         cluster = new LinkedCluster(
-                folder.resolve("freshet"),
+                directory.resolve("freshet"),
                 2,
                 Map.of(
                         "group.initial.rebalance.delay.ms",

@@ -77,7 +77,7 @@ final class MovedGroup extends MovedClient {
     /** Returns the partitions that may be read again. */
     private List<String> commit(KafkaConsumer<?, ?> consumer) {
         try {
-            consumer.commitSync(PATIENCE);
+            consumer.commitSync(TIMEOUT);
             progressed();
             return List.of();
         } catch (CommitFailedException | RebalanceInProgressException e) {

@@ -57,10 +57,10 @@ class OldSourceST {
     private LinkCommandLine link;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(folder.resolve("kafka"), RELEASE, Map.of("log.cleaner.backoff.ms", "200"));
+    void start(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(directory.resolve("kafka"), RELEASE, Map.of("log.cleaner.backoff.ms", "200"));
         cluster = new LinkedCluster(
-                folder.resolve("freshet"),
+                directory.resolve("freshet"),
                 1,
                 Map.of(
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -35,7 +35,7 @@ public final class SourceKafka implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
 
     private final String bootstrap;
-    private final Path folder;
+    private final Path directory;
     private @Nullable Path jars;
     private String controller = "";
     private String clusterId = "";
@@ -43,15 +43,15 @@ public final class SourceKafka implements AutoCloseable {
     private @Nullable Process zooKeeper;
     private @Nullable Admin admin;
 
-    private SourceKafka(String bootstrap, Path folder) {
+    private SourceKafka(String bootstrap, Path directory) {
         this.bootstrap = bootstrap;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** Starts a node, unless the system property {@code freshet.link.source} has the address of a running one. */
-    public static SourceKafka start(Path folder) throws IOException, InterruptedException {
+    public static SourceKafka start(Path directory) throws IOException, InterruptedException {
         String running = System.getProperty("freshet.link.source", "");
-        return running.isEmpty() ? start(folder, Map.of()) : new SourceKafka(running, folder);
+        return running.isEmpty() ? start(directory, Map.of()) : new SourceKafka(running, directory);
     }
 
     /**
@@ -59,9 +59,9 @@ public final class SourceKafka implements AutoCloseable {
      *
      * @param overrides broker settings; the value of {@code listeners} is added to the two default listeners
      */
-    public static SourceKafka start(Path folder, Map<String, String> overrides)
+    public static SourceKafka start(Path directory, Map<String, String> overrides)
             throws IOException, InterruptedException {
-        SourceKafka kafka = new SourceKafka(HOST + ":" + freePort(), Files.createDirectories(folder));
+        SourceKafka kafka = new SourceKafka(HOST + ":" + freePort(), Files.createDirectories(directory));
         kafka.controller = HOST + ":" + freePort();
         kafka.clusterId = "K" + Uuid.randomUuid().toString().substring(1);
         kafka.format(1, overrides);
@@ -81,15 +81,15 @@ public final class SourceKafka implements AutoCloseable {
     }
 
     /** Starts a broker of an older release, and its ZooKeeper. */
-    static SourceKafka start(Path folder, KafkaRelease release, Map<String, String> overrides)
+    static SourceKafka start(Path directory, KafkaRelease release, Map<String, String> overrides)
             throws IOException, InterruptedException {
-        SourceKafka kafka = new SourceKafka(HOST + ":" + freePort(), Files.createDirectories(folder));
+        SourceKafka kafka = new SourceKafka(HOST + ":" + freePort(), Files.createDirectories(directory));
         kafka.jars = release.resolve();
         int port = freePort();
         Path zooKeeper = Files.write(
-                folder.resolve("zookeeper.properties"),
+                directory.resolve("zookeeper.properties"),
                 List.of(
-                        "dataDir=" + folder.resolve("zookeeper"),
+                        "dataDir=" + directory.resolve("zookeeper"),
                         "clientPortAddress=" + HOST,
                         "clientPort=" + port,
                         "forceSync=no",
@@ -143,7 +143,7 @@ public final class SourceKafka implements AutoCloseable {
 
     private Map<String, String> commonSettings() {
         Map<String, String> settings = new TreeMap<>();
-        settings.put("log.dirs", folder.resolve("data").toString());
+        settings.put("log.dirs", directory.resolve("data").toString());
         settings.put("offsets.topic.num.partitions", "2");
         settings.put("offsets.topic.replication.factor", "1");
         settings.put("transaction.state.log.num.partitions", "2");
@@ -225,11 +225,11 @@ public final class SourceKafka implements AutoCloseable {
     }
 
     private Path properties() {
-        return folder.resolve("kafka.properties");
+        return directory.resolve("kafka.properties");
     }
 
     private Path log() {
-        return folder.resolve("kafka.log");
+        return directory.resolve("kafka.log");
     }
 
     /** The bytes of a topic that this node has sent to consumers, by its own metric. */

@@ -55,12 +55,12 @@ class SourceUsersST {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @Test
-    void usersAuthenticateWithTheirOldPasswords(@TempDir Path folder) throws Exception {
+    void usersAuthenticateWithTheirOldPasswords(@TempDir Path directory) throws Exception {
         String sasl = "127.0.0.1:" + SourceKafka.freePort();
         try (SourceKafka source = SourceKafka.start(
-                        folder.resolve("kafka"), Map.of("metadata.log.max.snapshot.interval.ms", "1000"));
+                        directory.resolve("kafka"), Map.of("metadata.log.max.snapshot.interval.ms", "1000"));
                 LinkedCluster cluster = new LinkedCluster(
-                        folder.resolve("freshet"),
+                        directory.resolve("freshet"),
                         1,
                         Map.of(
                                 "inter.broker.listener.name",
@@ -75,11 +75,11 @@ class SourceUsersST {
             setPassword(source.admin(), "bob", "old");
             setPassword(source.admin(), "gone", "old");
             setPassword(cluster.admin(), "bob", "local");
-            Path metadata = folder.resolve("kafka/data/__cluster_metadata-0");
+            Path metadata = directory.resolve("kafka/data/__cluster_metadata-0");
             Path before = newest(metadata, ".checkpoint");
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !newest(metadata, ".checkpoint").equals(before));
-            Path snapshot = Files.copy(newest(metadata, ".checkpoint"), folder.resolve("copy.checkpoint"));
+            Path snapshot = Files.copy(newest(metadata, ".checkpoint"), directory.resolve("copy.checkpoint"));
             source.admin()
                     .alterUserScramCredentials(
                             List.of(new UserScramCredentialDeletion("gone", ScramMechanism.SCRAM_SHA_512)))
@@ -87,12 +87,12 @@ class SourceUsersST {
                     .get();
             assertThat(users(cluster, snapshot.toString(), "--users", "a.*").output())
                     .contains("Imported: alice");
-            restartWithSasl(cluster, folder.resolve("freshet"), sasl);
+            restartWithSasl(cluster, directory.resolve("freshet"), sasl);
             String topic = linkWithAclsAndQuotas(source, cluster);
             assertThatAclsAndQuotasApply(sasl, topic);
             source.kill();
             byte[] bytes = Files.readAllBytes(snapshot);
-            Path cut = Files.write(folder.resolve("cut.checkpoint"), Arrays.copyOf(bytes, bytes.length - 5));
+            Path cut = Files.write(directory.resolve("cut.checkpoint"), Arrays.copyOf(bytes, bytes.length - 5));
 
             assertThat(users(cluster, cut.toString()).errors()).contains("is not a complete KRaft snapshot");
             Command all =
@@ -205,9 +205,9 @@ class SourceUsersST {
         return Command.run(120, Map.of(), "freshet", all.toArray(String[]::new));
     }
 
-    private static void restartWithSasl(LinkedCluster cluster, Path folder, String address) throws Exception {
+    private static void restartWithSasl(LinkedCluster cluster, Path directory, String address) throws Exception {
         cluster.brokers.stop(1);
-        try (Stream<Path> files = Files.walk(folder, 2)) {
+        try (Stream<Path> files = Files.walk(directory, 2)) {
             Path file = files.filter(path -> path.endsWith("server.properties"))
                     .findAny()
                     .orElseThrow();

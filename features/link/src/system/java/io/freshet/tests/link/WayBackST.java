@@ -56,9 +56,9 @@ class WayBackST {
     private LinkedCluster cluster;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        source = SourceKafka.start(folder.resolve("kafka"));
-        cluster = new LinkedCluster(folder.resolve("freshet"), 2, Map.of());
+    void start(@TempDir Path directory) throws Exception {
+        source = SourceKafka.start(directory.resolve("kafka"));
+        cluster = new LinkedCluster(directory.resolve("freshet"), 2, Map.of());
         cluster.putLink(source, Link.Selection.NONE);
     }
 
@@ -304,7 +304,7 @@ class WayBackST {
     private void awaitStatuses(String topic, int partitions, Predicate<FeedStatus> condition) {
         await().atMost(Duration.ofSeconds(40))
                 .untilAsserted(
-                        () -> assertThat(new FeedStatuses(context()).ask(LINK).get())
+                        () -> assertThat(new FeedStatuses(context()).query(LINK).get())
                                 .filteredOn(status -> status.topic().equals(topic))
                                 .hasSize(partitions)
                                 .allMatch(condition));

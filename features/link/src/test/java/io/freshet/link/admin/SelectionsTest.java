@@ -4,7 +4,7 @@ package io.freshet.link.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.state.Link.Selection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -55,7 +55,7 @@ class SelectionsTest {
     void readsAnEntryWithoutExclusions() {
         String json = "{\"topics\":[\"a\"],\"groups\":[],\"acls\":false,\"quotas\":false}";
 
-        assertThat(Question.decode(StandardCharsets.UTF_8.encode(json), Selection.class))
+        assertThat(PeerRequest.decode(StandardCharsets.UTF_8.encode(json), Selection.class))
                 .isEqualTo(topics("a"));
     }
 }

@@ -415,13 +415,13 @@ class PartitionCopyTest implements CopySource, Clock {
     @Test
     void waitsForTheWalWithoutReportingAProblem() {
         sourceStart = 20;
-        stream.refusal = new FreshetException(ErrorKind.THROTTLED, "full");
+        stream.rejection = new FreshetException(ErrorKind.THROTTLED, "full");
         run();
         assertThat(status().problem()).isEmpty();
         assertThat(status().lag()).isEqualTo(20);
         assertThat(status().lagMs()).isPositive();
 
-        stream.refusal = null;
+        stream.rejection = null;
         copy.onResponse(null, VERSION);
 
         assertThat(log.logEndOffset()).isEqualTo(20);
@@ -459,7 +459,7 @@ class PartitionCopyTest implements CopySource, Clock {
     }
 
     @Test
-    void namesTheLastLeaderEpochAndDivergesWhereTheSourceSays() {
+    void namesTheLastLeaderEpochAndDivergesWhereTheSourceReports() {
         source.add(MemoryRecords.withRecords(0, Compression.NONE, 8, records("a", "b")));
         run();
         assertThat(copy.request(leader(copy.id()).join(), 1).lastFetchedEpoch).contains(8);

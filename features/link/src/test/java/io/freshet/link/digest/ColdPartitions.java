@@ -2,7 +2,7 @@
 package io.freshet.link.digest;
 
 import io.freshet.broker.fake.BatchLog;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.common.buffer.SharedBytes;
@@ -84,7 +84,7 @@ public final class ColdPartitions implements SourceBroker {
         }
 
         @Override
-        public Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
+        public Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
             throw new UnsupportedOperationException();
         }
 

@@ -4,7 +4,7 @@ package io.freshet.link.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.fake.BatchLog;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -312,7 +312,7 @@ class FeedRoundTest {
         }
 
         @Override
-        public Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
+        public Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
             throw new UnsupportedOperationException();
         }
 

@@ -4,10 +4,10 @@ package io.freshet.link.schemas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.source.LinkKeys;
-import io.freshet.link.source.Sealing;
+import io.freshet.link.source.SettingsCipher;
 import io.freshet.link.state.Link;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class SealedRegistriesTest {
     @Test
     void credentialsAreEncryptedAndBoundToTheirUrl(@TempDir Path directory) {
-        SealedRegistries registries = new SealedRegistries(new Sealing(new LinkKeys(directory, null)));
+        SealedRegistries registries = new SealedRegistries(new SettingsCipher(new LinkKeys(directory, null)));
         String address = "https://alice:hunter2@registry:8081";
         Link link = registries.seal(new Link("old", "kafka:9092", "id", "", Link.Selection.NONE, 0, 0), address);
 
-        assertThat(new String(Question.encode(link), StandardCharsets.UTF_8)).doesNotContain("hunter2");
+        assertThat(new String(PeerRequest.encode(link), StandardCharsets.UTF_8)).doesNotContain("hunter2");
         assertThat(new LinkRequests.Connect("old", null, null, null, new LinkRequests.Registry(address), false)
                         .toString())
                 .contains("https://registry:8081")
@@ -35,7 +35,7 @@ class SealedRegistriesTest {
 
     @Test
     void anOlderEntryHasNoRegistry() {
-        assertThat(Question.decode(StandardCharsets.UTF_8.encode("{\"name\":\"old\"}"), Link.class)
+        assertThat(PeerRequest.decode(StandardCharsets.UTF_8.encode("{\"name\":\"old\"}"), Link.class)
                         .registry())
                 .isEqualTo(Link.Registry.NONE);
     }

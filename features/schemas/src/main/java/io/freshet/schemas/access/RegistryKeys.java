@@ -10,27 +10,28 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class RegistryKeys {
     public static final String REGISTRY_ACCESS = "registry.access";
 
- private RegistryKeys() {}
+    private RegistryKeys() {}
 
- public static void addTo(ConfigDef keys) {keys
-            .define(
-                    REGISTRY_ACCESS,
-                    STRING,
-                    "auto",
-                    ConfigDef.ValidString.in("auto", "read", "write"),
-                    MEDIUM,
-                    "The access allowed to the schema registry over HTTP: read, write or auto. auto allows changes by"
-                            + " authenticated users, subject to their ACLs. It allows anonymous changes only if there"
-                            + " is no authorizer, and either the registry is served on loopback addresses only or"
-                            + " other hosts can use Kafka without authentication too. write also allows anonymous"
-                            + " changes in other cases, subject to the ACLs of User:ANONYMOUS.")
-            .define(
-                    AllowedRegistries.KEY,
-                    ConfigDef.Type.LIST,
-                    AllowedRegistries.ANY,
-                    AllowedRegistries.VALIDATOR,
-                    MEDIUM,
-                    "The URLs, without credentials, that topics may use in table.schema.registry, and links in"
-                            + " --source-registry. * allows any URL, and an"
-                            + " empty list allows none. Set it to the same value on all brokers and controllers.");}
+    public static void addTo(ConfigDef keys) {
+        keys.define(
+                        REGISTRY_ACCESS,
+                        STRING,
+                        "auto",
+                        ConfigDef.ValidString.in("auto", "read", "write"),
+                        MEDIUM,
+                        "The access allowed to the schema registry over HTTP: read, write or auto. auto allows changes by"
+                                + " authenticated users, subject to their ACLs. It allows anonymous changes only if there"
+                                + " is no authorizer, and either the registry is served on loopback addresses only or"
+                                + " other hosts can use Kafka without authentication too. write also allows anonymous"
+                                + " changes in other cases, subject to the ACLs of User:ANONYMOUS.")
+                .define(
+                        AllowedRegistries.KEY,
+                        ConfigDef.Type.LIST,
+                        AllowedRegistries.ANY,
+                        AllowedRegistries.VALIDATOR,
+                        MEDIUM,
+                        "The URLs, without credentials, that topics may use in table.schema.registry, and links in"
+                                + " --source-registry. * allows any URL, and an"
+                                + " empty list allows none. Set it to the same value on all brokers and controllers.");
+    }
 }

@@ -18,13 +18,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads the built-in registry for the table, the schema policy and the console of one topic. A record can carry any schema ID, and
- * whoever may read the topic sees the result, so with ACLs the subjects of other topics are not readable. Thread-safe.
+ * Reads the built-in registry for the table, the schema policy and the console of one topic. A record can carry any schema ID, and every
+ * reader of the topic sees the result, so with ACLs the subjects of other topics are not readable. Thread-safe.
  */
 public record TopicRegistry(BuiltInRegistry registry, String topic, boolean hasAcls) implements RegistryTransport {
     public static TopicRegistry of(FeatureContext context, String topic) {
         return new TopicRegistry(
-                BuiltInRegistry.of(context), topic, context.config().authorizer().isPresent());
+                BuiltInRegistry.of(context),
+                topic,
+                context.config().authorizer().isPresent());
     }
 
     @Override

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.runtime.Clock;
 import io.freshet.schemas.api.RegistryAddress;
 import io.freshet.schemas.copy.CopyReport;
@@ -41,7 +41,7 @@ final class ImportCommand implements Callable<Integer> {
     RegistryConnection cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     private int started;
 

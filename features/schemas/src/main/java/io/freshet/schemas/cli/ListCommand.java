@@ -2,7 +2,7 @@
 package io.freshet.schemas.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.schemas.copy.RegistryApi;
 import io.freshet.schemas.copy.RegistryApi.Call;
@@ -34,7 +34,7 @@ final class ListCommand implements Callable<Integer> {
     RegistryConnection cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     private static final int PAGE = 100;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.cli;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -33,13 +33,13 @@ final class RegistryConnection {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @SuppressWarnings("NullAway.Init")
     RegistryConnection() {}
 
     RegistryApi open() {
-        String url = HttpLogin.url(http);
+        String url = HttpAuthenticationOptions.url(http);
         if (RegistryAddress.httpUrl(url)
                 .filter(uri -> uri.getRawUserInfo() == null)
                 .isEmpty()) {
@@ -48,7 +48,7 @@ final class RegistryConnection {
                     "--http must be HOST:PORT or an HTTP or HTTPS URL; specify credentials with --command-config");
         }
         String base = url.endsWith(ROOT) ? url : url + ROOT;
-        NodeHttp client = new NodeHttp(base, login, Duration.ofSeconds(5));
+        NodeHttp client = new NodeHttp(base, authentication, Duration.ofSeconds(5));
         return RegistryApi.own(call -> send(client, base, call));
     }
 

@@ -3,7 +3,7 @@ package io.freshet.schemas.cli;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import io.freshet.schemas.api.RegistryAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ public final class RegistryFile {
                     "The schema registry has credentials both in its URL and in " + file + "; remove one");
         }
         Map<String, String> settings = new HashMap<>();
-        SavedText.readClientProperties(file).forEach((key, value) -> {
+        TextFiles.readClientProperties(file).forEach((key, value) -> {
             if (!value.isEmpty()) {
                 settings.put(key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key, value);
             }

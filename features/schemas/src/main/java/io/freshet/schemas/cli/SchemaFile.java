@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.SavedText;
+import io.freshet.common.TextFiles;
 import io.freshet.schemas.api.RegistryService;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -34,7 +34,7 @@ record SchemaFile(Type type, String text) {
         if (file.toFile().length() > MAX_FILE_BYTES) {
             throw new FreshetException(ErrorKind.INVALID, file + " is too large to be a schema");
         }
-        String text = SavedText.read(file).replace("\r\n", "\n").replace('\r', '\n');
+        String text = TextFiles.read(file).replace("\r\n", "\n").replace('\r', '\n');
         if (text.isBlank()) {
             throw new FreshetException(ErrorKind.INVALID, file + " is empty");
         }

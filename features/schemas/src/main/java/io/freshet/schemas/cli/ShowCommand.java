@@ -2,7 +2,7 @@
 package io.freshet.schemas.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.schemas.copy.RegistryApi.Call;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -48,7 +48,7 @@ final class ShowCommand implements Callable<Integer> {
     RegistryConnection cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Override
     public Integer call() {

@@ -4,7 +4,7 @@ package io.freshet.schemas.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryService;
@@ -57,7 +57,7 @@ abstract class SubmitCommand implements Callable<Integer> {
     RegistryConnection cluster;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     abstract int submit(RegistryApi registry, String body);
 

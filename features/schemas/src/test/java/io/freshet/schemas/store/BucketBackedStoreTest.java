@@ -102,7 +102,7 @@ class BucketBackedStoreTest {
     @Test
     void settlesAPutWithAnUnknownOutcomeAndServesReadsWhileTheBucketIsDown() {
         BucketBackedStore store = open();
-        faults.then(Op.CREATE, Fault.of(Effect.LOST_ANSWER)).then(Op.SETTLE, LOST);
+        faults.then(Op.CREATE, Fault.of(Effect.LOST_RESPONSE)).then(Op.SETTLE, LOST);
         assertThat(get(store.commit(0, set("a", "1")))).isTrue();
 
         List.of(Op.values()).forEach(op -> faults.always(op, LOST));
@@ -156,7 +156,7 @@ class BucketBackedStoreTest {
     }
 
     @Test
-    void belowTheFeatureLevelTheRegistryIsEmptyAndAWriteSaysHowToUpgrade() {
+    void belowTheFeatureLevelTheRegistryIsEmptyAndAWriteExplainsHowToUpgrade() {
         BucketBackedStore store = open(FreshetVersion.TABLES);
         get(store.catchUp());
 

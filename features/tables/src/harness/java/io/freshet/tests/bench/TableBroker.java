@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A second broker for the cluster of {@code freshet up}, which leads nothing and is there to write tables. It stands for another machine, so
- * it gets only the CPU that nobody else wants.
+ * A second broker for the cluster of {@code freshet up}, which leads no partitions and only writes tables. It represents another machine,
+ * so it gets only idle CPU time.
  */
 record TableBroker(Path home, Path work, int controllerPort, int httpPort) {
     static final String ID = "2";

@@ -54,7 +54,10 @@ public final class TablesBench {
         this.rounds = rounds;
     }
 
-    /** Arguments: distribution, folder for data, tables (0 to measure the effect on clients instead), MiB/s, seconds of a phase, rounds, where tables are written (beside, inside or apart), and the lag of the loaded topic. */
+    /**
+     * Arguments: distribution, data directory, tables (0 to measure the effect on clients instead), MiB/s, seconds of a phase, rounds,
+     * where tables are written (beside, inside or apart), and the lag of the loaded topic.
+     */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
         int httpPort = ServerProcess.freePort();

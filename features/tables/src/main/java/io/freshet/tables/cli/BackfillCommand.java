@@ -2,7 +2,7 @@
 package io.freshet.tables.cli;
 
 import io.freshet.command.client.StopSignal;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.tables.engine.repair.Backfill;
 import io.freshet.tables.engine.repair.LogPoint;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class BackfillCommand implements Callable<Integer> {
     private static final int STEPS = 10;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     RepairOptions repair;
@@ -78,7 +78,7 @@ final class BackfillCommand implements Callable<Integer> {
                 print.json(Map.of("aborted", files.isPresent(), "files", files.orElse(0)));
                 return 0;
             }
-            Optional<Backfill.Done> done = table.backfill(first, last, acceptsDeadLetters, stop::isGiven, this::tell);
+            Optional<Backfill.Done> done = table.backfill(first, last, acceptsDeadLetters, stop::isGiven, this::report);
             if (done.isEmpty()) {
                 print.progress("Stopped. The table is unchanged");
                 return STOPPED;
@@ -88,7 +88,7 @@ final class BackfillCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void tell(Backfill.Progress progress) {
+    private void report(Backfill.Progress progress) {
         long step = progress.all() == 0 ? STEPS : progress.done() * STEPS / progress.all();
         if (step > shown) {
             shown = step;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  *
  * @param progress is notified when a call takes long
  */
-public record ClusterIndexes(String address, HttpLogin login, Consumer<String> progress) {
+public record ClusterIndexes(String address, HttpAuthenticationOptions authentication, Consumer<String> progress) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MS = 200;
     private static final int POLLS_PER_NOTICE = 100;
@@ -36,7 +36,7 @@ public record ClusterIndexes(String address, HttpLogin login, Consumer<String> p
     }
 
     private IndexStatus await(String method, String topic) {
-        NodeHttp client = new NodeHttp(address, login, TIMEOUT);
+        NodeHttp client = new NodeHttp(address, authentication, TIMEOUT);
         try {
             IndexStatus status = send(client, method, topic);
             for (int polls = 1; status.state() == IndexStatus.State.pending; polls++) {

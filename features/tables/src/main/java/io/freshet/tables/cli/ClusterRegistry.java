@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -19,12 +19,12 @@ public final class ClusterRegistry implements RegistryTransport {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final String address;
-    private final HttpLogin login;
+    private final HttpAuthenticationOptions authentication;
     private @Nullable NodeHttp client;
 
-    public ClusterRegistry(String address, HttpLogin login) {
+    public ClusterRegistry(String address, HttpAuthenticationOptions authentication) {
         this.address = address;
-        this.login = login;
+        this.authentication = authentication;
     }
 
     /** Adds this registry to the settings of a topic that uses it. INVALID if the topic has another one, whose URL was not given. */
@@ -71,7 +71,7 @@ public final class ClusterRegistry implements RegistryTransport {
 
     private synchronized NodeHttp client() {
         if (client == null) {
-            client = new NodeHttp(address, login, CONNECT_TIMEOUT);
+            client = new NodeHttp(address, authentication, CONNECT_TIMEOUT);
         }
         return client;
     }

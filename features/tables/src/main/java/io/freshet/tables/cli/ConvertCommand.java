@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.index.DeleteMode;
@@ -27,17 +27,17 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class ConvertCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @ArgGroup(multiplicity = "1")
-    WhichTable which;
+    TableSelection selection;
 
     @Option(
             names = "--deletes",
@@ -59,23 +59,23 @@ final class ConvertCommand implements Callable<Integer> {
     public Integer call() {
         DeleteMode deletes = DeleteMode.valueOf(kind.name());
         DeleteConversion.Done done;
-        try (Warehouse warehouse = Where.open(where, login)) {
-            done = Tables.convert(warehouse, which.name(), deletes);
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
+            done = Tables.convert(warehouse, selection.name(), deletes);
         }
         boolean isIncomplete = deletes == DeleteMode.positions && done.equalityFilesAfter() > 0;
         if (isIncomplete) {
             print.text(
                     "%s deletes rows by position, but has %d new equality delete files. Upgrade the broker or the"
                             + " command that publishes it, and run this command again",
-                    which.name(), done.equalityFilesAfter());
+                    selection.name(), done.equalityFilesAfter());
         } else if (deletes == DeleteMode.keys) {
-            print.text("%s deletes rows by key. Maintenance removes its remaining position deletes", which.name());
+            print.text("%s deletes rows by key. Maintenance removes its remaining position deletes", selection.name());
         } else if (done.before() == deletes && done.equalityFilesBefore() == 0) {
-            print.text("%s already deletes rows by position", which.name());
+            print.text("%s already deletes rows by position", selection.name());
         } else {
             print.text(
                     "%s now deletes rows by position; %d equality delete files were converted",
-                    which.name(), done.equalityFilesBefore());
+                    selection.name(), done.equalityFilesBefore());
         }
         if (done.before() != done.after()) {
             print.text(

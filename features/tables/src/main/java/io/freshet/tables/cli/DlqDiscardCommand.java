@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,21 +19,21 @@ import picocli.CommandLine.Mixin;
         sortOptions = false)
 final class DlqDiscardCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     RepairOptions repair;
 
     @Mixin
-    LetterOptions letters;
+    DeadLetterOptions letters;
 
     @SuppressWarnings("NullAway.Init")
     DlqDiscardCommand() {}
 
     @Override
     public Integer call() {
-        LetterFilter filter = letters.filter();
-        if (filter.equals(LetterFilter.ALL)) {
+        DeadLetterFilter filter = letters.filter();
+        if (filter.equals(DeadLetterFilter.ALL)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Select the dead letters to discard, for example with --reason, or all with --from-offset 0");

@@ -4,12 +4,12 @@ package io.freshet.tables.cli;
 import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.deadletters.Letter;
-import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -36,13 +36,13 @@ final class DlqListCommand implements Callable<Integer> {
     private static final int SHORT = 40;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     RepairOptions repair;
 
     @Mixin
-    LetterOptions letters;
+    DeadLetterOptions letters;
 
     @Option(
             names = "--limit",
@@ -78,12 +78,12 @@ final class DlqListCommand implements Callable<Integer> {
         if (limit < 1) {
             throw new FreshetException(ErrorKind.INVALID, "--limit must be at least 1");
         }
-        LetterFilter filter = letters.filter();
+        DeadLetterFilter filter = letters.filter();
         try (TopicRepair table = repair.open()) {
-            Comparator<Letter> order = Comparator.comparingInt(
-                            (Letter letter) -> letter.record().partition())
+            Comparator<DeadLetter> order = Comparator.comparingInt(
+                            (DeadLetter letter) -> letter.record().partition())
                     .thenComparingLong(letter -> letter.record().offset());
-            TreeSet<Letter> first = new TreeSet<>(order);
+            TreeSet<DeadLetter> first = new TreeSet<>(order);
             long[] count = new long[1];
             Table found = table.letters().find().orElse(null);
             if (found != null) {
@@ -119,7 +119,7 @@ final class DlqListCommand implements Callable<Integer> {
         return rows;
     }
 
-    private static Shown show(Letter letter) {
+    private static Shown show(DeadLetter letter) {
         List<byte @Nullable []> all = new ArrayList<>();
         all.add(letter.record().key());
         all.add(letter.record().value());

@@ -4,7 +4,7 @@ package io.freshet.tables.cli;
 import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.tables.engine.repair.Replay;
 import java.util.concurrent.Callable;
@@ -23,13 +23,13 @@ import picocli.CommandLine.Mixin;
         sortOptions = false)
 final class DlqReplayCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     RepairOptions repair;
 
     @Mixin
-    LetterOptions letters;
+    DeadLetterOptions letters;
 
     @SuppressWarnings("NullAway.Init")
     DlqReplayCommand() {}

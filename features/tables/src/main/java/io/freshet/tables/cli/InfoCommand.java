@@ -9,9 +9,9 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -40,7 +40,7 @@ final class InfoCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(
             names = "--http",
@@ -50,7 +50,7 @@ final class InfoCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Show only the table of this topic.")
     @Nullable
@@ -184,7 +184,7 @@ final class InfoCommand implements Callable<Integer> {
     }
 
     private List<Info> states() {
-        NodeHttp client = new NodeHttp(http, login, Duration.ofSeconds(5));
+        NodeHttp client = new NodeHttp(http, authentication, Duration.ofSeconds(5));
         try {
             NodeHttp.Response response = client.get("/api/tables?with=columns", TIMEOUT);
             if (response.status() != 200) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -29,17 +29,17 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class MaintainCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @ArgGroup(multiplicity = "1")
-    WhichTable which;
+    TableSelection selection;
 
     @Option(
             names = "--file-mb",
@@ -64,10 +64,12 @@ final class MaintainCommand implements Callable<Integer> {
         if (fileMb < 1 || orphanHours < 1) {
             throw new FreshetException(ErrorKind.INVALID, "--file-mb and --orphan-hours must be at least 1");
         }
-        Map<String, Upkeep.Done> done;
-        try (Warehouse warehouse = Where.open(where, login)) {
+        Map<String, TableMaintenance.Done> done;
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
             done = Tables.maintain(
-                    warehouse, which.name(), new Upkeep.Limits((long) fileMb << 20, Duration.ofHours(orphanHours)));
+                    warehouse,
+                    selection.name(),
+                    new TableMaintenance.Limits((long) fileMb << 20, Duration.ofHours(orphanHours)));
         }
         done.forEach((table, what) -> print.text(
                 "%s: rewrote %d files into %d and %d manifests into %d; %d snapshots expired, %d orphan files deleted",

@@ -2,7 +2,7 @@
 package io.freshet.tables.cli;
 
 import io.freshet.command.client.StopSignal;
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.tables.engine.CommitListener;
 import io.freshet.tables.engine.CommitReport;
 import io.freshet.tables.engine.PublishSettings;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class PublishCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     TopicOptions source;
@@ -109,7 +109,7 @@ final class PublishCommand implements Callable<Integer> {
 
         @Override
         public void committed(CommitReport commit) {
-            tell(commit);
+            report(commit);
         }
 
         @Override
@@ -122,7 +122,7 @@ final class PublishCommand implements Callable<Integer> {
         }
     }
 
-    private void tell(CommitReport commit) {
+    private void report(CommitReport commit) {
         added += commit.rows();
         print.progress("Committed " + commit.rows() + " rows, " + commit.totalRows() + " in total"
                 + (commit.deadLetters() == 0

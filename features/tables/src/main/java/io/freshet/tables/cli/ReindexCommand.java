@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.api.IndexStatus;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class ReindexCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic of the table.")
     String topic;
@@ -34,14 +34,14 @@ final class ReindexCommand implements Callable<Integer> {
     String http;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @SuppressWarnings("NullAway.Init")
     ReindexCommand() {}
 
     @Override
     public Integer call() {
-        IndexStatus status = new ClusterIndexes(http, login, print::progress).discard(topic);
+        IndexStatus status = new ClusterIndexes(http, authentication, print::progress).discard(topic);
         if (status.state() != IndexStatus.State.discarded) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "Failed to discard the key index of " + topic + ": " + status.reason());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -24,12 +24,12 @@ final class RepairOptions {
     RepairOptions() {}
 
     TopicRepair open() {
-        HttpLogin login = HttpLogin.of(topic.client.file);
+        HttpAuthenticationOptions authentication = HttpAuthenticationOptions.of(topic.client.file);
         return new TopicRepair(
                 topic.settings(),
-                Catalogs.at(http, login),
+                Catalogs.at(http, authentication),
                 topic.topic,
                 registry.settings(),
-                new ClusterRegistry(http, login));
+                new ClusterRegistry(http, authentication));
     }
 }

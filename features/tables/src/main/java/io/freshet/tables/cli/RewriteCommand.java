@@ -2,8 +2,8 @@
 package io.freshet.tables.cli;
 
 import io.freshet.command.client.StopSignal;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
@@ -42,14 +42,14 @@ final class RewriteCommand implements Callable<Integer> {
     private static final int STOPPED = 1;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     TopicOptions topic;
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @Option(
             names = "--table",
@@ -83,7 +83,7 @@ final class RewriteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path directory = where == null ? null : where.warehouse;
+        Path directory = location == null ? null : location.warehouse;
         if (directory != null) {
             TableName name = table == null ? TableName.ofTopic(topic.topic) : TableName.parse(table);
             try (Warehouse warehouse = Warehouse.open(directory)) {
@@ -105,9 +105,9 @@ final class RewriteCommand implements Callable<Integer> {
         }
         source = TopicRepair.withRegistry(source, rows.registry.settings());
         TableName name = TopicRepair.settings(source).table();
-        HttpLogin login = HttpLogin.of(topic.client.file);
-        ClusterRegistry builtIn = new ClusterRegistry(Where.address(where), login);
-        try (Warehouse warehouse = Where.open(where, login)) {
+        HttpAuthenticationOptions authentication = HttpAuthenticationOptions.of(topic.client.file);
+        ClusterRegistry builtIn = new ClusterRegistry(TableLocationOptions.address(location), authentication);
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
             return run(
                     warehouse.forTopic(source),
                     name,

@@ -4,8 +4,8 @@ package io.freshet.tables.cli;
 import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.tables.engine.TableSnapshot;
 import io.freshet.tables.engine.Tables;
@@ -31,17 +31,17 @@ import picocli.CommandLine.Option;
 final class RollbackCommand implements Callable<Integer> {
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @ArgGroup(multiplicity = "1")
-    WhichTable which;
+    TableSelection selection;
 
     @Option(names = "--snapshot", paramLabel = "ID", description = "The snapshot to roll back to.")
     @Nullable
@@ -52,17 +52,17 @@ final class RollbackCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Warehouse warehouse = Where.open(where, login)) {
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
             if (snapshot == null) {
-                List<TableSnapshot> all = Tables.snapshots(warehouse, which.name());
+                List<TableSnapshot> all = Tables.snapshots(warehouse, selection.name());
                 TextTable rows = new TextTable(left("SNAPSHOT"), left("TIME"), right("IN FILES"), left("NEXT OFFSETS"));
                 all.forEach(one -> rows.row(one.id(), one.time(), one.rowsInFiles(), one.nextOffsets()));
                 print.table(rows);
                 print.json(all);
                 return 0;
             }
-            TableSnapshot now = Tables.rollBack(warehouse, which.name(), snapshot);
-            print.text("Rolled back %s to snapshot %d, next offsets %s", which.name(), now.id(), now.nextOffsets());
+            TableSnapshot now = Tables.rollBack(warehouse, selection.name(), snapshot);
+            print.text("Rolled back %s to snapshot %d, next offsets %s", selection.name(), now.id(), now.nextOffsets());
             print.json(now);
             return 0;
         }

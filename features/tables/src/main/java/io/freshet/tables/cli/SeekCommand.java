@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
-import io.freshet.command.output.Printing;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Seek;
 import java.util.Map;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class SeekCommand implements Callable<Integer> {
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Mixin
     RepairOptions repair;

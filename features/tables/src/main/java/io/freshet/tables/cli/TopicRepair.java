@@ -7,8 +7,8 @@ import io.freshet.tables.api.TopicTable;
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.deadletters.LetterFilter;
-import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.repair.Backfill;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Replay;
@@ -82,16 +82,16 @@ public final class TopicRepair implements AutoCloseable {
         return settings.table().toString();
     }
 
-    LetterTable letters() {
+    DeadLetterTable letters() {
         return repair.letters();
     }
 
-    long discard(LetterFilter filter) {
+    long discard(DeadLetterFilter filter) {
         return Warehouse.changing(() -> repair.replay().discard(filter));
     }
 
     /** Makes rows of the dead letters that fit now. */
-    public Replay.Done replay(LetterFilter filter) {
+    public Replay.Done replay(DeadLetterFilter filter) {
         return Warehouse.changing(() -> repair.replay().run(filter, () -> ConsumerLog.open(settings.topic(), client)));
     }
 
@@ -117,7 +117,7 @@ public final class TopicRepair implements AutoCloseable {
         return Warehouse.changing(repair::abortBackfill);
     }
 
-    /** Sets the table to {@code point}; with {@code isDryRun} it only says what that would do. */
+    /** Moves the table's position to {@code point}. With {@code isDryRun}, it only reports the effect. */
     public Map<Integer, Seek.Step> seek(LogPoint point, boolean isDryRun) {
         try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
             Seek seek = repair.seek();

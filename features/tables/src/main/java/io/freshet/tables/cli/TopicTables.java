@@ -22,16 +22,16 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** What topics say about their tables, through an admin client. Errors are FreshetExceptions. Used by one thread. */
+/** Accesses the table settings of topics through an admin client. Errors are FreshetExceptions. Not thread-safe. */
 public final class TopicTables implements AutoCloseable {
-    private static final String ANSWER_TIMEOUT_MS = "30000";
+    private static final String RESPONSE_TIMEOUT_MS = "30000";
 
     private final Admin admin;
 
     /** @param client settings of Kafka's clients: servers and how to log in */
     public TopicTables(Map<String, ?> client) {
         Map<String, Object> settings = new HashMap<>(client);
-        settings.putIfAbsent("default.api.timeout.ms", ANSWER_TIMEOUT_MS);
+        settings.putIfAbsent("default.api.timeout.ms", RESPONSE_TIMEOUT_MS);
         try {
             admin = Admin.create(settings);
         } catch (KafkaException e) {
@@ -42,14 +42,14 @@ public final class TopicTables implements AutoCloseable {
     /** The topic with its settings; secrets are not among them. INVALID if it is no table, MISSING if there is no such topic. */
     public TopicTable get(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        String id = ask(topic, admin.describeTopics(List.of(topic)).allTopicNames())
+        String id = query(topic, admin.describeTopics(List.of(topic)).allTopicNames())
                 .values()
                 .iterator()
                 .next()
                 .topicId()
                 .toString();
         Map<String, String> own = new HashMap<>();
-        ask(topic, admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
+        query(topic, admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .filter(entry -> entry.value() != null)
                 .forEach(entry -> own.put(entry.name(), entry.value()));
@@ -67,7 +67,7 @@ public final class TopicTables implements AutoCloseable {
     boolean usesBuiltInRegistry(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         Map<String, String> own = new HashMap<>();
-        ask(topic, admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
+        query(topic, admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .forEach(entry -> own.put(entry.name(), Objects.requireNonNullElse(entry.value(), "")));
         return !own.containsKey(TableKeys.SCHEMA_REGISTRY) && TableKeys.usesBuiltInRegistry(TableKeys.settings(own));
@@ -75,7 +75,7 @@ public final class TopicTables implements AutoCloseable {
 
     /** INVALID if the cluster's {@code freshet.version} is lower. */
     void requireLevel(String topic, int level, String what) {
-        FinalizedVersionRange range = ask(topic, admin.describeFeatures().featureMetadata())
+        FinalizedVersionRange range = query(topic, admin.describeFeatures().featureMetadata())
                 .finalizedFeatures()
                 .get(FreshetVersion.FEATURE_NAME);
         FreshetVersion.require(range == null ? FreshetVersion.SINGLE : range.maxVersionLevel(), level, what);
@@ -86,14 +86,14 @@ public final class TopicTables implements AutoCloseable {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         AlterConfigOp change =
                 new AlterConfigOp(new ConfigEntry(name, value), value == null ? OpType.DELETE : OpType.SET);
-        ask(
+        query(
                 topic,
                 admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all());
     }
 
-    private static <T> T ask(String topic, KafkaFuture<T> answer) {
+    private static <T> T query(String topic, KafkaFuture<T> response) {
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 throw new FreshetException(

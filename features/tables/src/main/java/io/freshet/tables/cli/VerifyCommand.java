@@ -5,8 +5,8 @@ import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
 import io.freshet.command.client.ClientConfig;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -15,8 +15,8 @@ import io.freshet.tables.engine.TableRange;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.repair.LogPoint;
+import io.freshet.tables.engine.verify.DeadLetterCheck;
 import io.freshet.tables.engine.verify.IndexCheck;
-import io.freshet.tables.engine.verify.LetterCheck;
 import io.freshet.tables.engine.verify.TableReport;
 import io.freshet.tables.engine.verify.TableReport.IndexReport;
 import io.freshet.tables.engine.verify.TableReport.PartitionReport;
@@ -46,14 +46,14 @@ final class VerifyCommand implements Callable<Integer> {
     private static final int COULD_NOT_RUN = 2;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @ArgGroup(multiplicity = "1")
-    WhichTable which;
+    TableSelection selection;
 
     @Option(
             names = "--bootstrap-server",
@@ -104,13 +104,13 @@ final class VerifyCommand implements Callable<Integer> {
 
     private TableReport verify(Optional<Map<String, ?>> cluster) {
         TableRange range = new TableRange(LogPoint.parse(from), LogPoint.parse(to));
-        HttpLogin login = HttpLogin.of(client.file);
-        ClusterRegistry builtIn = new ClusterRegistry(Where.address(where), login);
-        boolean isLocal = where != null && where.warehouse != null;
-        try (Warehouse warehouse = Where.open(where, login)) {
+        HttpAuthenticationOptions authentication = HttpAuthenticationOptions.of(client.file);
+        ClusterRegistry builtIn = new ClusterRegistry(TableLocationOptions.address(location), authentication);
+        boolean isLocal = location != null && location.warehouse != null;
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
             TableReport report = Tables.verify(
                     warehouse,
-                    which.name(),
+                    selection.name(),
                     range,
                     cluster,
                     registry.settings(),
@@ -118,12 +118,14 @@ final class VerifyCommand implements Callable<Integer> {
                             ? rows
                             : rows.withBuiltIn(topic -> builtIn.requireUsedBy(topic, cluster.orElseThrow())));
             return IndexCheck.addTo(
-                    LetterCheck.addTo(report, warehouse, which.name()),
+                    DeadLetterCheck.addTo(report, warehouse, selection.name()),
                     warehouse,
-                    which.name(),
+                    selection.name(),
                     topic -> isLocal
                             ? IndexStatus.unavailable("only the indexes of brokers can be compared")
-                            : new ClusterIndexes(Where.address(where), login, print::progress).scan(topic));
+                            : new ClusterIndexes(
+                                            TableLocationOptions.address(location), authentication, print::progress)
+                                    .scan(topic));
         }
     }
 

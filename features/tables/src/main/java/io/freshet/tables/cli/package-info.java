@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** {@code freshet table}: topics as Iceberg tables. One thread, and one that waits for the process to be told to stop. */
+/** {@code freshet table}: topics as Iceberg tables. Commands run on one thread, and a second one waits for a shutdown signal. */
 @NullMarked
 package io.freshet.tables.cli;
 

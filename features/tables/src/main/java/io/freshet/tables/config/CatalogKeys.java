@@ -9,8 +9,8 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.api.ExternalCatalog;
+import io.freshet.tables.api.ExternalCatalog.Authentication;
 import io.freshet.tables.api.ExternalCatalog.Kind;
-import io.freshet.tables.api.ExternalCatalog.Login;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
@@ -107,23 +107,26 @@ public final class CatalogKeys {
         Kind kind = Kind.valueOf(type);
         String region = config.getString(REGION).strip();
         String warehouse = config.getString(WAREHOUSE).strip();
-        Login login = login(kind, config.getString(AUTH), credential);
+        Authentication authentication = authentication(kind, config.getString(AUTH), credential);
         String uri = uri(kind, config.getString(URI_KEY).strip(), region);
         require(
-                login != Login.sigv4 || !region.isEmpty(),
+                authentication != Authentication.sigv4 || !region.isEmpty(),
                 REGION + " is required because requests to " + uri + " are signed for a region, such as eu-central-1");
         require(
                 kind != Kind.s3tables || warehouse.matches(TABLE_BUCKET),
                 WAREHOUSE + " must be the ARN of a table bucket, such as"
                         + " arn:aws:s3tables:eu-central-1:123456789012:bucket/orders");
         boolean hasTwoParts = credential.indexOf(':') > 0;
-        boolean needsTwo = kind == Kind.jdbc || login == Login.basic || login == Login.sigv4;
+        boolean needsTwo =
+                kind == Kind.jdbc || authentication == Authentication.basic || authentication == Authentication.sigv4;
         require(
                 credential.isEmpty() || !needsTwo || hasTwoParts,
                 CREDENTIAL + " must have two parts separated by a colon");
         require(
-                !credential.isEmpty() || login == Login.none || login == Login.sigv4,
-                CREDENTIAL + " is required when " + AUTH + "=" + login + "");
+                !credential.isEmpty()
+                        || authentication == Authentication.none
+                        || authentication == Authentication.sigv4,
+                CREDENTIAL + " is required when " + AUTH + "=" + authentication + "");
         Map<String, String> properties = properties(secret(config, PROPERTIES));
         String location = config.getString(LOCATION).strip();
         if (!location.isEmpty()) {
@@ -135,7 +138,7 @@ public final class CatalogKeys {
                     LOCATION + " must be a directory such as s3://lake/kafka, without parameters");
             properties.put("freshet.location", location);
         }
-        return Optional.of(new ExternalCatalog(kind, uri, warehouse, login, credential, region, properties));
+        return Optional.of(new ExternalCatalog(kind, uri, warehouse, authentication, credential, region, properties));
     }
 
     private static String secret(AbstractConfig config, String key) {
@@ -143,15 +146,17 @@ public final class CatalogKeys {
         return value == null ? "" : value.value().strip();
     }
 
-    private static Login login(Kind kind, String given, String credential) {
+    private static Authentication authentication(Kind kind, String given, String credential) {
         if (kind != Kind.rest) {
-            Login own = kind == Kind.jdbc ? Login.none : Login.sigv4;
+            Authentication own = kind == Kind.jdbc ? Authentication.none : Authentication.sigv4;
             require(
                     given.isEmpty() || given.equals(own.name()),
                     AUTH + "=" + given + " applies only to " + TYPE + "=rest; remove it for " + kind);
             return own;
         }
-        return given.isEmpty() ? credential.isEmpty() ? Login.none : Login.oauth2 : Login.valueOf(given);
+        return given.isEmpty()
+                ? credential.isEmpty() ? Authentication.none : Authentication.oauth2
+                : Authentication.valueOf(given);
     }
 
     private static String uri(Kind kind, String given, String region) {

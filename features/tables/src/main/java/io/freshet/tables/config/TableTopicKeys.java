@@ -2,7 +2,7 @@
 package io.freshet.tables.config;
 
 import io.freshet.broker.FeatureTopicKeys;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataNode;
@@ -20,23 +20,39 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 /** Validates and authorizes the table configurations of topics. */
 public final class TableTopicKeys implements FeatureTopicKeys {
     /** The broker creates the table and the namespace that these specify. */
-    private static final Set<String> NAME_KEYS = Set.of("table.name", "table.namespace", "automq.table.topic.namespace");
+    private static final Set<String> NAME_KEYS =
+            Set.of("table.name", "table.namespace", "automq.table.topic.namespace");
 
-    @Override public ConfigDef definition() { return TableKeys.TOPIC_CONFIG_DEF; }
-
-    @Override public boolean owns(String name) { return TableKeys.isOne(name); }
-
-    @Override public boolean needsAuthorization(String name) { return NAME_KEYS.contains(name); }
-
-    @Override public Optional<String> denial(Change change, Rights rights, MetadataNode metadata) {
-        boolean keepsName = TableKeys.tableName(change.topic(), change.configs()).equals(TableKeys.tableName(change.topic(), change.existing()));
-        return keepsName ? Optional.empty() : new TableNameRights(metadata, rights).denial(change.caller(), change.topic(), change.configs());
+    @Override
+    public ConfigDef definition() {
+        return TableKeys.TOPIC_CONFIG_DEF;
     }
 
-    @Override public void validate(AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing) {
+    @Override
+    public boolean owns(String name) {
+        return TableKeys.isOne(name);
+    }
+
+    @Override
+    public boolean needsAuthorization(String name) {
+        return NAME_KEYS.contains(name);
+    }
+
+    @Override
+    public Optional<String> denial(Change change, Permissions permissions, MetadataNode metadata) {
+        boolean keepsName = TableKeys.tableName(change.topic(), change.configs())
+                .equals(TableKeys.tableName(change.topic(), change.existing()));
+        return keepsName
+                ? Optional.empty()
+                : new TableNameAuthorization(metadata, permissions)
+                        .denial(change.caller(), change.topic(), change.configs());
+    }
+
+    @Override
+    public void validate(AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing) {
         validateRegistry(AllowedRegistries.of(node), configs, existing);
         TableKeys.checkUpsertAlias(configs, existing);
-Map<String, String> settings = TableKeys.settings(configs);
+        Map<String, String> settings = TableKeys.settings(configs);
         if (settings.isEmpty()) {
             return;
         }
@@ -48,8 +64,9 @@ Map<String, String> settings = TableKeys.settings(configs);
         }
     }
 
-        /** An unchanged URL does not block other changes of the topic. It is checked again wherever it is used. */
-    private static void validateRegistry(AllowedRegistries registries, Map<String, String> newConfigs, Map<String, String> existingConfigs) {
+    /** An unchanged URL does not block other changes of the topic. It is checked again wherever it is used. */
+    private static void validateRegistry(
+            AllowedRegistries registries, Map<String, String> newConfigs, Map<String, String> existingConfigs) {
         Map<String, String> settings = TableKeys.settings(newConfigs);
         String url = settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
         String existingUrl = TableKeys.settings(existingConfigs).getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
@@ -69,7 +86,8 @@ Map<String, String> settings = TableKeys.settings(configs);
         }
     }
 
-@Override public void validateLevel(Map<String, String> configs, short level) {
+    @Override
+    public void validateLevel(Map<String, String> configs, short level) {
         try {
             if (BrokerPool.parse(configs.getOrDefault(TableKeys.BROKERS, "")).hasRanges()) {
                 FreshetVersion.require(level, FreshetVersion.BROKER_RANGES, "A range in " + TableKeys.BROKERS);

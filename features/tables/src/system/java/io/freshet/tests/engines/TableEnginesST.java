@@ -177,7 +177,7 @@ class TableEnginesST {
             }
             boolean isCommitter = kill % 2 == 0;
             boolean isWholeBroker = kill % 7 == 2 || kill % 7 == 5;
-            patiently("a kill in the middle of a commit").until(() -> {
+            awaitLong("a kill in the middle of a commit").until(() -> {
                 Topic topic = awaitCommit(Topic.values());
                 String location = warehouse.open(topic.table()).location();
                 return killer.kill(topic, Path.of(URI.create(location).getPath(), "data"), isCommitter, isWholeBroker);
@@ -309,7 +309,7 @@ class TableEnginesST {
         Map<Topic, Map<Integer, PartitionProgress>> before = new EnumMap<>(Topic.class);
         List<Topic> order = new ArrayList<>(List.of(topics));
         Collections.shuffle(order, random);
-        return patiently("a commit of " + order)
+        return awaitLong("a commit of " + order)
                 .until(
                         () -> order.stream()
                                 .filter(topic -> {
@@ -329,15 +329,15 @@ class TableEnginesST {
     }
 
     private Table awaitTable(Topic topic, String what, Predicate<Table> condition) {
-        return patiently(topic.topic() + " " + what).until(() -> open(topic), condition);
+        return awaitLong(topic.topic() + " " + what).until(() -> open(topic), condition);
     }
 
     /** For changes that can conflict with the brokers' commits. */
     private static <T> T retry(Callable<T> change) {
-        return patiently("a change of a table").until(change, result -> true);
+        return awaitLong("a change of a table").until(change, result -> true);
     }
 
-    private static ConditionFactory patiently(String what) {
+    private static ConditionFactory awaitLong(String what) {
         return await(what)
                 .atMost(Duration.ofMinutes(6))
                 .pollDelay(Duration.ZERO)

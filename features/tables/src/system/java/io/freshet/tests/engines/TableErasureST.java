@@ -163,7 +163,7 @@ class TableErasureST {
             sql("alter table freshet.topics." + topic + " rename column id to user_id");
         }
         // A renamed key column pauses an upsert table.
-        patiently("the pause")
+        awaitLong("the pause")
                 .until(
                         () -> table("info", UPSERT, "--http", cluster.http(1)).output(),
                         info -> info.contains("was renamed to user_id"));
@@ -294,7 +294,7 @@ class TableErasureST {
 
     private void awaitPublished() {
         for (String topic : TOPICS) {
-            patiently("all records of " + topic)
+            awaitLong("all records of " + topic)
                     .until(() -> new CommitStream(open(topic))
                                     .peek().orElseThrow().partitions().values().stream()
                                             .mapToLong(PartitionProgress::next)
@@ -305,10 +305,10 @@ class TableErasureST {
 
     /** Retries a statement that conflicts with the broker's commits. */
     private List<String> sql(String statement) {
-        return patiently(statement).until(() -> spark.sql(statement), rows -> true);
+        return awaitLong(statement).until(() -> spark.sql(statement), rows -> true);
     }
 
-    private static ConditionFactory patiently(String what) {
+    private static ConditionFactory awaitLong(String what) {
         return await(what)
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(300))

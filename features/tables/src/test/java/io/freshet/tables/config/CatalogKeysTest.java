@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.api.ExternalCatalog;
-import io.freshet.tables.api.ExternalCatalog.Login;
+import io.freshet.tables.api.ExternalCatalog.Authentication;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,17 +36,17 @@ class CatalogKeysTest {
         ExternalCatalog rest = of("type=rest uri=https://c.example/api credential=" + SECRET
                         + " properties=scope=all,prefix=p")
                 .orElseThrow();
-        assertThat(rest.login()).isEqualTo(Login.oauth2);
+        assertThat(rest.login()).isEqualTo(Authentication.oauth2);
         assertThat(rest.properties()).isEqualTo(Map.of("scope", "all", "prefix", "p"));
         assertThat(rest.toString()).isEqualTo("https://c.example/api");
         ExternalCatalog glue = of("type=glue region=eu-central-1").orElseThrow();
         assertThat(glue.uri()).isEqualTo("https://glue.eu-central-1.amazonaws.com/iceberg");
-        assertThat(glue.login()).isEqualTo(Login.sigv4);
+        assertThat(glue.login()).isEqualTo(Authentication.sigv4);
         assertThat(of("type=glue region=eu-central-1 location=s3://lake/kafka")
                         .orElseThrow()
                         .properties())
                 .containsEntry("freshet.location", "s3://lake/kafka");
-        assertThat(of("type=rest uri=http://localhost:1").orElseThrow().login()).isEqualTo(Login.none);
+        assertThat(of("type=rest uri=http://localhost:1").orElseThrow().login()).isEqualTo(Authentication.none);
     }
 
     @ParameterizedTest
@@ -68,7 +68,7 @@ class CatalogKeysTest {
                 "type=jdbc uri=jdbc:postgresql://db/t?password=s3cret | must not contain a password",
                 "type=jdbc uri=jdbc:postgresql://db/t credential=s3cret | two parts"
             })
-    void whatCannotWorkIsRefusedWithTheReasonAndWithoutSecrets(String settings, String reason) {
+    void whatCannotWorkIsRejectedWithTheReasonAndWithoutSecrets(String settings, String reason) {
         assertThatThrownBy(() -> of(settings))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.admin.ConfigChangeValidation;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.config.Secrets;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.MemoryPartitionLogs;
@@ -14,7 +14,6 @@ import io.freshet.protocol.Caller;
 import io.freshet.tables.api.TableKeys;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -31,10 +30,15 @@ class TableTopicKeysTest {
 
     private final ControlFixture broker = new ControlFixture(Map.of());
 
-    @AfterEach void close() { broker.close(); }
+    @AfterEach
+    void close() {
+        broker.close();
+    }
 
-    @Test void allKeysThatChooseATableNameNeedAuthorization() {
-        assertThat(List.of("table.name", "table.namespace", "automq.table.topic.namespace")).allMatch(new TableTopicKeys()::needsAuthorization);
+    @Test
+    void allKeysThatChooseATableNameNeedAuthorization() {
+        assertThat(List.of("table.name", "table.namespace", "automq.table.topic.namespace"))
+                .allMatch(new TableTopicKeys()::needsAuthorization);
     }
 
     @Test
@@ -97,7 +101,7 @@ class TableTopicKeysTest {
         }
     }
 
-    private record WithoutCreate() implements Rights {
+    private record WithoutCreate() implements Permissions {
         @Override
         public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
             return allowsSome(caller, operation, type);

@@ -3,7 +3,7 @@ package io.freshet.tests.nemesis;
 
 import static io.freshet.tests.nemesis.PrivateNetwork.sh;
 
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalClusterNode;
 import java.io.IOException;
 import java.util.List;
 
@@ -50,8 +50,8 @@ public final class ZoneNetwork implements NodeNetwork {
     }
 
     @Override
-    public FleetNode.Hosts hosts(int node) {
-        return new FleetNode.Hosts(address(node), address(node));
+    public LocalClusterNode.Hosts hosts(int node) {
+        return new LocalClusterNode.Hosts(address(node), address(node));
     }
 
     @Override

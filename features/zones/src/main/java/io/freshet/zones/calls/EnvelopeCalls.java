@@ -4,7 +4,7 @@ package io.freshet.zones.calls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -159,7 +159,7 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         CompletableFuture<EnvelopeResponse> result = CompletableFuture.completedFuture(data.slice())
                 .thenCompose(handler::handle)
                 .handle((body, error) -> error == null ? success(body) : failure(FreshetException.of(error)));
-        Replies.whenDone(request, result, response -> response);
+        AsyncResponses.whenDone(request, result, response -> response);
     }
 
     /** Direct memory may be released before the response is written. */

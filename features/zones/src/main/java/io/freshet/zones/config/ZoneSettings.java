@@ -108,8 +108,6 @@ public record ZoneSettings(
                 ZoneEntries.networks(values.getList(NETWORKS)));
     }
 
-
-
     private static Map<String, Object> onlyZoneKeys(Map<String, ?> values) {
         Map<String, Object> known = new HashMap<>(values);
         known.keySet().retainAll(NAMES);

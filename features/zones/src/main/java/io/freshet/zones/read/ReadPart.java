@@ -5,7 +5,7 @@ import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.fetch.FetchRouter;
 import io.freshet.broker.fetch.FetchSource;
 import io.freshet.broker.fetch.LocalSource;
-import io.freshet.broker.fetch.WantedPartition;
+import io.freshet.broker.fetch.RequestedPartition;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.common.runtime.Threads;
@@ -113,7 +113,7 @@ public final class ReadPart implements ZonePart, FetchRouter {
 
     @Override
     public FetchSource open(
-            KafkaRequest request, WantedPartition wanted, Function<WantedPartition, LocalSource> local) {
+            KafkaRequest request, RequestedPartition wanted, Function<RequestedPartition, LocalSource> local) {
         if (!context.routes().isEnabled()) {
             return local.apply(wanted);
         }
@@ -136,7 +136,7 @@ public final class ReadPart implements ZonePart, FetchRouter {
         return source.redirectTo(route.brokerId());
     }
 
-    private FetchSource openRemote(ZoneReader from, int ownerId, WantedPartition wanted) {
+    private FetchSource openRemote(ZoneReader from, int ownerId, RequestedPartition wanted) {
         TopicImage topic =
                 broker.metadata().image().topics().getTopic(wanted.id().topic());
         PartitionRegistration known =

@@ -2,7 +2,7 @@
 package io.freshet.zones.read;
 
 import io.freshet.broker.fetch.FetchSource;
-import io.freshet.broker.partition.Fillers;
+import io.freshet.broker.partition.FillerBatches;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
@@ -122,7 +122,7 @@ final class RemoteSource implements FetchSource {
     @Override
     public CompletableFuture<StreamRead> read(long offset, int maxBytes, boolean minOneBatch) {
         return start(offset, maxBytes, minOneBatch).thenApply(read -> {
-            StreamRead kept = Fillers.removeFrom(read);
+            StreamRead kept = FillerBatches.removeFrom(read);
             hasRecords |= !kept.batches().isEmpty();
             Listener waiting = listener;
             if (waiting != null && kept.endOffset() >= offset) {

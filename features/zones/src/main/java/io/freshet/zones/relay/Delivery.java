@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages for one owner that a relay collected together, each behind its length of four bytes. Confined to the relay. */
 final class Delivery {
-    final List<Outgoing> messages;
+    final List<OutgoingMessage> messages;
     /** Valid while no message has its result. */
     final List<ByteBuffer> bytes = new ArrayList<>();
 
@@ -24,9 +24,9 @@ final class Delivery {
 
     long firstSentNs;
 
-    Delivery(List<Outgoing> messages) {
+    Delivery(List<OutgoingMessage> messages) {
         this.messages = messages;
-        for (Outgoing next : messages) {
+        for (OutgoingMessage next : messages) {
             bytes.add(ByteBuffer.allocate(Integer.BYTES).putInt(0, next.sizeBytes()));
             next.message().parts().forEach(part -> bytes.add(part.view()));
         }

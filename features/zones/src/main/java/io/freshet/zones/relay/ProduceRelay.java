@@ -3,10 +3,10 @@ package io.freshet.zones.relay;
 
 import static java.util.Objects.requireNonNull;
 
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.RequestTimeouts;
-import io.freshet.broker.api.Rights;
 import io.freshet.broker.produce.ProducePart;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -46,7 +46,7 @@ public final class ProduceRelay implements RequestHandler {
     private final int brokerId;
     private final Relay relay;
     private final ProduceSplit.Topics topics;
-    private final Rights rights;
+    private final Permissions permissions;
     private final BiConsumer<Integer, Integer> onRelayed;
     private final RequestHandler ordinary;
     private final AcksZeroRequests acksZero;
@@ -96,13 +96,13 @@ public final class ProduceRelay implements RequestHandler {
             int brokerId,
             Relay relay,
             ProduceSplit.Topics topics,
-            Rights rights,
+            Permissions permissions,
             BiConsumer<Integer, Integer> onRelayed,
             RequestHandler ordinary) {
         this.brokerId = brokerId;
         this.relay = relay;
         this.topics = topics;
-        this.rights = rights;
+        this.permissions = permissions;
         this.onRelayed = onRelayed;
         this.ordinary = ordinary;
         this.acksZero = new AcksZeroRequests(topics);
@@ -123,7 +123,7 @@ public final class ProduceRelay implements RequestHandler {
         try {
             handler.handle(request);
         } catch (RuntimeException e) {
-            Replies.fail(request, e);
+            AsyncResponses.fail(request, e);
         }
     }
 
@@ -136,7 +136,7 @@ public final class ProduceRelay implements RequestHandler {
         }
         KafkaRequest request = acksZero.keepingConnection(received);
         Paths known = paths.get(request.connectionId());
-        ProduceSplit split = ProduceSplit.of(request, topics, rights, ownerId -> {
+        ProduceSplit split = ProduceSplit.of(request, topics, permissions, ownerId -> {
             Path path = known == null ? null : known.byOwner.get(ownerId);
             return path == null || !path.isDraining();
         });
@@ -216,7 +216,7 @@ public final class ProduceRelay implements RequestHandler {
         } else if (((ProduceRequest) request.body()).acks() == 0) {
             request.respondNothing(responses.thenAccept(ProduceRelay::requireSuccess));
         } else {
-            Replies.whenDone(request, responses, all -> new ProduceResponse(RelayedResponses.merge(all)));
+            AsyncResponses.whenDone(request, responses, all -> new ProduceResponse(RelayedResponses.merge(all)));
         }
     }
 
@@ -296,7 +296,7 @@ public final class ProduceRelay implements RequestHandler {
 
         @Override
         public void respond(AbstractResponse response) {
-            Replies.whenDone(whole, relayed, all -> {
+            AsyncResponses.whenDone(whole, relayed, all -> {
                 all.add(((ProduceResponse) response).data());
                 return new ProduceResponse(RelayedResponses.merge(all));
             });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.zones.relay;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.produce.ProducePart;
 import io.freshet.broker.produce.RejectedBatch;
 import io.freshet.protocol.KafkaRequest;
@@ -58,7 +58,8 @@ public record ProduceSplit(@Nullable ProduceRequestData local, Map<Integer, Prod
      *
      * @param mayRelay false for an owner whose parts are rejected instead of relayed
      */
-    static @Nullable ProduceSplit of(KafkaRequest request, Topics topics, Rights rights, IntPredicate mayRelay) {
+    static @Nullable ProduceSplit of(
+            KafkaRequest request, Topics topics, Permissions permissions, IntPredicate mayRelay) {
         ProduceRequestData whole = ((ProduceRequest) request.body()).data();
         Map<Integer, ProduceRequestData> byBroker = new TreeMap<>();
         Map<String, Boolean> isWritable = new HashMap<>();
@@ -76,7 +77,7 @@ public record ProduceSplit(@Nullable ProduceRequestData local, Map<Integer, Prod
             if (route.kind() != Route.Kind.LOCAL
                     && isWritable.computeIfAbsent(
                             partition.topic(),
-                            name -> rights.shows(request, AclOperation.WRITE, ResourceType.TOPIC, name))) {
+                            name -> permissions.shows(request, AclOperation.WRITE, ResourceType.TOPIC, name))) {
                 isAllLocal = false;
                 if (route.kind() == Route.Kind.REDIRECT) {
                     records = notLeader(part, "Broker " + route.brokerId() + " serves " + partition + " to this zone");

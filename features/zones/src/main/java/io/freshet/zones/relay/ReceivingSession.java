@@ -56,7 +56,7 @@ final class ReceivingSession {
         @Nullable
         List<Integer> lengths;
 
-        int unanswered;
+        int pending;
         /** The read and the session. */
         private int holders = 2;
 
@@ -170,7 +170,7 @@ final class ReceivingSession {
     }
 
     private void handle(Accepted delivery, List<Integer> lengths) {
-        delivery.unanswered = lengths.size();
+        delivery.pending = lengths.size();
         int position = 0;
         for (int length : lengths) {
             long number = messageCount++;
@@ -182,7 +182,7 @@ final class ReceivingSession {
                     LOG.error("Unexpected error while handling a request that broker {} relayed", id.relayId(), error);
                 }
                 results.add(new RelayReply.Result(number, result));
-                if (--delivery.unanswered == 0) {
+                if (--delivery.pending == 0) {
                     finished(delivery);
                 }
             });

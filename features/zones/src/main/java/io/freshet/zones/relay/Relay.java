@@ -47,7 +47,7 @@ public final class Relay {
     private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
     private final Map<Integer, AtomicLong> heldByOwner = new ConcurrentHashMap<>();
     private final AtomicLong heldBytes = new AtomicLong();
-    private final Deque<Outgoing> open = new ArrayDeque<>();
+    private final Deque<OutgoingMessage> open = new ArrayDeque<>();
     private final Map<Integer, SendingSession> sessions = new HashMap<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
@@ -80,7 +80,7 @@ public final class Relay {
     /** @param allEnded completes when the messages that share this one's memory have their results; until then, any of them keeps all of it */
     CompletableFuture<ByteBuffer> send(
             RelayConnection connection, int ownerId, RelayMessage message, CompletableFuture<Void> allEnded) {
-        Outgoing next = new Outgoing(connection, ownerId, message, new CompletableFuture<>());
+        OutgoingMessage next = new OutgoingMessage(connection, ownerId, message, new CompletableFuture<>());
         message.retain();
         AtomicLong ofOwner = heldFor(ownerId);
         long ownerBytes = ofOwner.getAndAdd(message.heldBytes());
@@ -125,7 +125,7 @@ public final class Relay {
         return heldByOwner.computeIfAbsent(ownerId, id -> new AtomicLong());
     }
 
-    private void add(Outgoing next, boolean isFull) {
+    private void add(OutgoingMessage next, boolean isFull) {
         unfinished++;
         if (isStopping) {
             next.fail(ErrorKind.UNAVAILABLE, "this broker is shutting down");
@@ -182,10 +182,10 @@ public final class Relay {
     }
 
     private List<Delivery> takeBatch(long nowNs, int lingerMs) {
-        Map<Integer, List<Outgoing>> byOwner = new TreeMap<>();
+        Map<Integer, List<OutgoingMessage>> byOwner = new TreeMap<>();
         long sizeBytes = 0;
         while (!open.isEmpty() && sizeBytes < RelayPacer.FULL_OBJECT_BYTES) {
-            Outgoing next = open.remove();
+            OutgoingMessage next = open.remove();
             sizeBytes += Integer.BYTES + next.sizeBytes();
             if (next.connection().hasFailed(next.ownerId())) {
                 next.fail(ErrorKind.UNAVAILABLE, "another request of the connection failed");

@@ -38,7 +38,7 @@ final class RelayObjects {
     CompletableFuture<Void> write(List<Delivery> deliveries, int readTimeoutMs) {
         long number = nextNumber++;
         List<ByteBuffer> body = new ArrayList<>();
-        List<Outgoing> messages = new ArrayList<>();
+        List<OutgoingMessage> messages = new ArrayList<>();
         long position = 0;
         for (Delivery delivery : deliveries) {
             delivery.range = new RelayCall.Range(number, position, readTimeoutMs);
@@ -55,7 +55,7 @@ final class RelayObjects {
             messages.forEach(next -> next.message().release());
             serial.when(
                     CompletableFuture.allOf(
-                            messages.stream().map(Outgoing::result).toArray(CompletableFuture<?>[]::new)),
+                            messages.stream().map(OutgoingMessage::result).toArray(CompletableFuture<?>[]::new)),
                     (results, failure) -> deleteLater(key));
             onPutEnded.run();
         });

@@ -63,7 +63,7 @@ public final class Relays implements ZonePart {
                     parts.brokerId(),
                     relay,
                     new CurrentTopics(),
-                    broker.endpoints().rights(),
+                    broker.endpoints().permissions(),
                     this::countRelayed,
                     ordinary);
         });

@@ -44,7 +44,7 @@ final class SendingSession {
     /** By sequence number, until they have a result. */
     private final NavigableMap<Long, Delivery> sent = new TreeMap<>();
     /** The sent messages without a result, by number. */
-    private final Map<Long, Outgoing> awaited = new TreeMap<>();
+    private final Map<Long, OutgoingMessage> awaited = new TreeMap<>();
 
     private long ownerEpoch = RelayCall.UNKNOWN_EPOCH;
     private long deliveryCount;
@@ -207,7 +207,7 @@ final class SendingSession {
                     resultsReceived, reply.firstResult() + reply.results().size());
         }
         for (RelayReply.Result result : reply.results()) {
-            Outgoing message = awaited.remove(result.message());
+            OutgoingMessage message = awaited.remove(result.message());
             ByteBuffer bytes = result.bytes();
             if (message != null && bytes != null) {
                 message.result().complete(bytes);

@@ -5,8 +5,8 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
-import io.freshet.broker.peers.Question;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.zones.map.Routes;
@@ -47,8 +47,8 @@ final class AnnouncedClients {
 
     AnnouncedClients(FeatureContext broker, String subject) {
         this(broker.services().clock(), key -> announce(broker.cluster().peers(), subject, key));
-        broker.endpoints().questions().add(subject, question -> {
-            onAnnounced(Long.parseLong(question.parameters().getOrDefault(CLIENT, "")));
+        broker.endpoints().peerRequests().add(subject, request -> {
+            onAnnounced(Long.parseLong(request.parameters().getOrDefault(CLIENT, "")));
             return CompletableFuture.completedFuture(true);
         });
     }
@@ -56,7 +56,7 @@ final class AnnouncedClients {
     /** A broker that misses it misdirects the client, which is then announced again. */
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void announce(Peers peers, String subject, long key) {
-        peers.askAll(new Question(subject, Map.of(CLIENT, Long.toString(key))), Boolean.class);
+        peers.queryAll(new PeerRequest(subject, Map.of(CLIENT, Long.toString(key))), Boolean.class);
     }
 
     boolean contains(KafkaRequest request) {

@@ -2,9 +2,9 @@
 package io.freshet.zones.route;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Replies;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.offsets.DeleteRecordsHandler;
 import io.freshet.broker.offsets.DescribeProducersHandler;
@@ -50,7 +50,7 @@ final class LeaderRequests {
 
     private final Routes routes;
     private final BrokerCalls calls;
-    private final Rights rights;
+    private final Permissions permissions;
     private final String interBrokerListener;
 
     /** The handlers of forwarded requests, which the proxy has authorized. */
@@ -60,15 +60,15 @@ final class LeaderRequests {
         FeatureContext broker = context.broker();
         this.routes = context.routes();
         this.calls = context.calls();
-        this.rights = broker.endpoints().rights();
+        this.permissions = broker.endpoints().permissions();
         this.interBrokerListener = broker.config().brokerPeers().name();
         LedPartitions<PartitionQueries> led = new LedPartitions<>(
                 broker.topics().partitions()::log,
                 broker.metadata()::image,
                 broker.topics().mayServe());
-        asOwner.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, Rights.ALL));
-        asOwner.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, Rights.ALL));
-        asOwner.put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, Rights.ALL));
+        asOwner.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, Permissions.ALL));
+        asOwner.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, Permissions.ALL));
+        asOwner.put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, Permissions.ALL));
         asOwner.put(
                 ApiKeys.DELETE_RECORDS,
                 new DeleteRecordsHandler(
@@ -76,7 +76,7 @@ final class LeaderRequests {
                         broker.topics().configs(),
                         broker.metadata()::mirrored,
                         broker.services().scheduler(),
-                        Rights.ALL));
+                        Permissions.ALL));
     }
 
     void register(ApiRouter router) {
@@ -124,19 +124,19 @@ final class LeaderRequests {
                 return response;
             });
         }
-        Replies.whenDone(request, merged, response -> response);
+        AsyncResponses.whenDone(request, merged, response -> response);
     }
 
     /** A denial is not logged here, because the ordinary handler then denies the topic and logs it. */
     private boolean isAllowed(KafkaRequest request, String topic) {
         return switch (request.header().apiKey()) {
-            case LIST_OFFSETS -> rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+            case LIST_OFFSETS -> permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
             case OFFSET_FOR_LEADER_EPOCH ->
-                rights.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
-                        || rights.shows(
+                permissions.shows(request, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
+                        || permissions.shows(
                                 request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-            case DELETE_RECORDS -> rights.shows(request, AclOperation.DELETE, ResourceType.TOPIC, topic);
-            case DESCRIBE_PRODUCERS -> rights.shows(request, AclOperation.READ, ResourceType.TOPIC, topic);
+            case DELETE_RECORDS -> permissions.shows(request, AclOperation.DELETE, ResourceType.TOPIC, topic);
+            case DESCRIBE_PRODUCERS -> permissions.shows(request, AclOperation.READ, ResourceType.TOPIC, topic);
             case WRITE_TXN_MARKERS -> true;
             default -> false;
         };

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.Entrances;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.AuthorizationChecks;
+import io.freshet.broker.api.Permissions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -60,7 +60,7 @@ class EnvelopeCallsTest {
 
     @Test
     void carriesEmptyAndLargeBodiesAndRejectsWhatTheListenerWould() {
-        start(Rights.ALL).serve(Subject.RELAY, CompletableFuture::completedFuture);
+        start(Permissions.ALL).serve(Subject.RELAY, CompletableFuture::completedFuture);
         for (int size : new int[] {0, 1, MAX_FRAME_BYTES - 256}) {
             byte[] bytes = new byte[size];
             new Random(size).nextBytes(bytes);
@@ -77,7 +77,7 @@ class EnvelopeCallsTest {
     void requestsStartInOrderAndAWaitingSubjectDoesNotBlockAnother() {
         List<String> arrived = new CopyOnWriteArrayList<>();
         CompletableFuture<ByteBuffer> release = new CompletableFuture<>();
-        BrokerCalls broker = start(Rights.ALL);
+        BrokerCalls broker = start(Permissions.ALL);
         broker.serve(Subject.WATCH, request -> {
             arrived.add(UTF_8.decode(request).toString());
             return release;
@@ -95,7 +95,7 @@ class EnvelopeCallsTest {
     @Test
     void reportsWhyACallFailed() {
         assertThat(failure(call(Subject.RELAY, ""))).startsWith("UNAVAILABLE");
-        start(Rights.ALL).serve(Subject.RELAY, request -> {
+        start(Permissions.ALL).serve(Subject.RELAY, request -> {
             throw new FreshetException(ErrorKind.FENCED, "Old epoch");
         });
         assertThat(failure(call(Subject.RELAY, ""))).isEqualTo("FENCED Old epoch");
@@ -115,7 +115,7 @@ class EnvelopeCallsTest {
                 "DENIED",
                 "CORRUPT",
                 "INTERNAL");
-        BrokerCalls broker = start(Rights.ALL);
+        BrokerCalls broker = start(Permissions.ALL);
         subjects.forEach(name -> broker.serve(Subject.valueOf(name), request -> {
             throw new FreshetException(ErrorKind.valueOf(kinds.get(request.get())), name);
         }));
@@ -137,7 +137,8 @@ class EnvelopeCallsTest {
     @Test
     void followsABrokerToItsNewAddress() {
         for (String process : List.of("old", "new")) {
-            start(Rights.ALL).serve(Subject.RELAY, request -> CompletableFuture.completedFuture(UTF_8.encode(process)));
+            start(Permissions.ALL)
+                    .serve(Subject.RELAY, request -> CompletableFuture.completedFuture(UTF_8.encode(process)));
             assertThat(call(Subject.RELAY, "")).succeedsWithin(TIMEOUT).isEqualTo(process);
         }
     }
@@ -160,8 +161,8 @@ class EnvelopeCallsTest {
         return error.kind() + " " + error.getMessage();
     }
 
-    private BrokerCalls start(Rights rights) {
-        ApiRouter router = new ApiRouter(rights, Entrances::ofBroker);
+    private BrokerCalls start(Permissions permissions) {
+        ApiRouter router = new ApiRouter(permissions, AuthorizationChecks::ofBroker);
         EnvelopeCalls calls = calls(router);
         KafkaServerConfig config = KafkaServerConfig.defaults(List.of(new Listener("BROKERS", "127.0.0.1", 0)))
                 .withLimits(KafkaServerConfig.Limits.defaults().withMaxFrameBytes(MAX_FRAME_BYTES));
@@ -184,7 +185,7 @@ class EnvelopeCallsTest {
         return PeerRequests.openUnlisted(connections, "zones-0", 16, Clock.system());
     }
 
-    private record AllBut(AclOperation denied) implements Rights {
+    private record AllBut(AclOperation denied) implements Permissions {
         @Override
         public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
             return operation != denied;

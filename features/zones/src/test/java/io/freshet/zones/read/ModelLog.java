@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.zones.read;
 
-import io.freshet.broker.partition.Fillers;
+import io.freshet.broker.partition.FillerBatches;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
@@ -66,7 +66,7 @@ final class ModelLog implements OwnedLog {
 
     ModelLog appendFiller() {
         ByteBuffer filler = ByteBuffer.allocate(BatchHeader.HEADER_BYTES);
-        Fillers.write(filler, endOffset, endOffset + 1);
+        FillerBatches.write(filler, endOffset, endOffset + 1);
         batches.put(endOffset++, filler.flip());
         return this;
     }

@@ -39,7 +39,7 @@ class RandomReadsTest {
         }
 
         void step(boolean mayRewind) {
-            if (fetch != null && fetch.isAnswered()) {
+            if (fetch != null && fetch.hasResponse()) {
                 take(zones.await(fetch).get(0));
                 fetch = null;
             }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.zones.read;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.fetch.FetchHandler;
 import io.freshet.broker.fetch.FetchSessions;
 import io.freshet.broker.fetch.FetchSource;
 import io.freshet.broker.fetch.LocalSource;
-import io.freshet.broker.fetch.WantedPartition;
+import io.freshet.broker.fetch.RequestedPartition;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.ErrorKind;
@@ -136,11 +136,12 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
                 this));
         LedPartitions<PartitionQueries> led =
                 new LedPartitions<>(id -> Optional.of(local), () -> MetadataImage.EMPTY, () -> true);
-        fetches = new FetchHandler(led, FetchSessions.create(this, 16), this, 1 << 20, meters, Rights.ALL);
+        fetches = new FetchHandler(led, FetchSessions.create(this, 16), this, 1 << 20, meters, Permissions.ALL);
         fetches.route(this::open);
     }
 
-    private FetchSource open(KafkaRequest request, WantedPartition wanted, Function<WantedPartition, LocalSource> led) {
+    private FetchSource open(
+            KafkaRequest request, RequestedPartition wanted, Function<RequestedPartition, LocalSource> led) {
         if (wanted.id().topic().equals("local")) {
             return ((FetchRequest) request.body()).rackId().isEmpty()
                     ? led.apply(wanted)
@@ -263,10 +264,10 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
 
     /** Runs until the fetch has its response. */
     List<FetchResponseData.PartitionData> await(FakeRequest fetch) {
-        for (long endMs = nowMs + 40_000; !fetch.isAnswered() && nowMs < endMs; ) {
+        for (long endMs = nowMs + 40_000; !fetch.hasResponse() && nowMs < endMs; ) {
             advance(1);
         }
-        return fetch.answer(FetchResponse.class).data().responses().stream()
+        return fetch.response(FetchResponse.class).data().responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .toList();
     }

@@ -44,7 +44,7 @@ class ZoneReaderTest {
     private FakeRequest waitingAt(long offset) {
         FakeRequest fetch = start(log, offset);
         zones.advance(100);
-        assertThat(fetch.isAnswered()).isFalse();
+        assertThat(fetch.hasResponse()).isFalse();
         return fetch;
     }
 
@@ -81,7 +81,7 @@ class ZoneReaderTest {
         zones.advance(1 + ReadFixture.CALL_MS + ReadFixture.GET_MS);
 
         assertThat(waiting)
-                .allMatch(FakeRequest::isAnswered)
+                .allMatch(FakeRequest::hasResponse)
                 .allSatisfy(fetch -> assertThat(offsets(await(fetch))).containsExactly(0L, 1L));
         assertThat(zones.slotReads).isOne();
         assertThat(zones.calls).containsEntry(Subject.WATCH, polls + 1).containsEntry(Subject.LOCATE, 0);
@@ -209,7 +209,7 @@ class ZoneReaderTest {
 
         List<FetchResponseData.PartitionData> first = zones.await(zones.send(ReadFixture.request(500, wanted)));
         assertThat(zones.nowMs).isEqualTo(250);
-        assertThat(zones.send(ReadFixture.request(500, wanted)).isAnswered()).isTrue();
+        assertThat(zones.send(ReadFixture.request(500, wanted)).hasResponse()).isTrue();
         assertThat(errorOf(first.get(0))).isEqualTo(Errors.NONE);
         assertThat(offsets(first.get(1))).containsExactly(0L);
 
@@ -289,7 +289,7 @@ class ZoneReaderTest {
             event.run();
             zones.advance(OwnerSession.POLL_MS);
 
-            assertThat(waiting.isAnswered()).isTrue();
+            assertThat(waiting.hasResponse()).isTrue();
             assertThat(errorOf(await(waiting))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
@@ -419,7 +419,7 @@ class ZoneReaderTest {
                 zones.send(ReadFixture.request(500, Map.of(partition, ReadFixture.at(0, 1000, Optional.empty())))
                         .rackId("b")
                         .metadata(FetchMetadata.INITIAL));
-        int sessionId = full.answer(FetchResponse.class).sessionId();
+        int sessionId = full.response(FetchResponse.class).sessionId();
         FakeRequest incremental = zones.send(
                 ReadFixture.request(500, Map.of()).rackId("b").metadata(FetchMetadata.newIncremental(sessionId)));
         FakeRequest invalid =

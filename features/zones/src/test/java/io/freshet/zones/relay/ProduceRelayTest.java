@@ -4,7 +4,7 @@ package io.freshet.zones.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ScriptedStream;
 import io.freshet.broker.partition.LedPartitions;
@@ -51,7 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Two ordinary produce handlers: the owner leads partition 0, and the relay leads partition 1. */
-class ProduceRelayTest implements ProduceSplit.Topics, Rights {
+class ProduceRelayTest implements ProduceSplit.Topics, Permissions {
     private static final KafkaPrincipal ALICE = new KafkaPrincipal("Service", "alice");
     private static final Uuid TOPIC_ID = PartitionFixture.ID.topicId();
 
@@ -381,8 +381,8 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
     }
 
     private static List<PartitionProduceResponse> partitions(FakeRequest request) {
-        assertThat(request.isAnswered()).isTrue();
-        ProduceResponseData response = ((ProduceResponse) request.answer().join()).data();
+        assertThat(request.hasResponse()).isTrue();
+        ProduceResponseData response = ((ProduceResponse) request.response().join()).data();
         assertThat(response.responses()).hasSize(1);
         return response.responses().iterator().next().partitionResponses();
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** One broker of Apache Kafka on this machine; the folder of its jars is the system property {@code kafka.lib}. */
+/** A local Apache Kafka broker. The system property {@code kafka.lib} specifies the directory of its jars. */
 public final class ApacheKafka implements AutoCloseable {
     private final JavaProgram program;
     private final String bootstrap;
@@ -16,7 +16,7 @@ public final class ApacheKafka implements AutoCloseable {
     }
 
     /** Returns before it serves; clients wait for it. */
-    public static ApacheKafka start(Path folder) throws IOException, InterruptedException {
+    public static ApacheKafka start(Path directory) throws IOException, InterruptedException {
         int port = JavaProgram.freePort();
         int controllerPort = JavaProgram.freePort();
         Map<String, String> properties = Map.ofEntries(
@@ -25,7 +25,7 @@ public final class ApacheKafka implements AutoCloseable {
                 Map.entry("listeners", "PLAINTEXT://localhost:" + port + ",CONTROLLER://localhost:" + controllerPort),
                 Map.entry("controller.listener.names", "CONTROLLER"),
                 Map.entry("controller.quorum.bootstrap.servers", "localhost:" + controllerPort),
-                Map.entry("log.dirs", folder.resolve("log").toString()),
+                Map.entry("log.dirs", directory.resolve("log").toString()),
                 Map.entry("offsets.topic.num.partitions", "5"),
                 Map.entry("offsets.topic.replication.factor", "1"),
                 Map.entry("transaction.state.log.num.partitions", "5"),
@@ -43,14 +43,14 @@ public final class ApacheKafka implements AutoCloseable {
                         "-t",
                         "MkU3OEVBNTcwNTJENDM2Qk",
                         "-c",
-                        JavaProgram.write(folder, properties).toString())
+                        JavaProgram.write(directory, properties).toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("format.log").toFile())
+                .redirectOutput(directory.resolve("format.log").toFile())
                 .start();
         if (format.waitFor() != 0) {
-            throw new IOException("Kafka's folder cannot be formatted; see " + folder.resolve("format.log"));
+            throw new IOException("Kafka's folder cannot be formatted; see " + directory.resolve("format.log"));
         }
-        return new ApacheKafka(JavaProgram.start(folder, classPath, "kafka.Kafka", properties), "localhost:" + port);
+        return new ApacheKafka(JavaProgram.start(directory, classPath, "kafka.Kafka", properties), "localhost:" + port);
     }
 
     public String bootstrap() {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** A distributed worker of Kafka Connect with this JVM's class path. Used by one thread. */
 public final class ConnectWorker implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
+    private static final Duration TIMEOUT = Duration.ofSeconds(300);
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("group.id", "workers"),
             Map.entry("config.storage.topic", "connect-configs"),
@@ -38,13 +38,13 @@ public final class ConnectWorker implements AutoCloseable {
         this.port = port;
     }
 
-    public static ConnectWorker start(Path folder, String bootstrap) throws IOException {
+    public static ConnectWorker start(Path directory, String bootstrap) throws IOException {
         int port = JavaProgram.freePort();
         Map<String, String> values = new HashMap<>(SETTINGS);
         values.put("bootstrap.servers", bootstrap);
         values.put("listeners", "http://localhost:" + port);
         return new ConnectWorker(
-                JavaProgram.start(folder, "org.apache.kafka.connect.cli.ConnectDistributed", values), port);
+                JavaProgram.start(directory, "org.apache.kafka.connect.cli.ConnectDistributed", values), port);
     }
 
     /** Makes a connector; waits while the worker starts or looks for its group. */
@@ -57,17 +57,17 @@ public final class ConnectWorker implements AutoCloseable {
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(json))
                 .build();
-        await(name).atMost(PATIENCE).until(() -> isDone(request));
+        await(name).atMost(TIMEOUT).until(() -> isDone(request));
     }
 
     private boolean isDone(HttpRequest request) throws InterruptedException {
         program.requireAlive();
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() == 400) {
-                throw new IllegalArgumentException(answer.body());
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() == 400) {
+                throw new IllegalArgumentException(response.body());
             }
-            return answer.statusCode() / 100 == 2;
+            return response.statusCode() / 100 == 2;
         } catch (IOException notYet) {
             return false;
         }

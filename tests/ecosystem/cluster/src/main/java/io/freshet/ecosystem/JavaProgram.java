@@ -24,24 +24,24 @@ public final class JavaProgram implements AutoCloseable {
     }
 
     /** Starts {@code mainClass} on this JVM's class path. */
-    public static JavaProgram start(Path folder, String mainClass, Map<String, String> properties) throws IOException {
-        return start(folder, System.getProperty("java.class.path"), mainClass, properties);
+    public static JavaProgram start(Path directory, String mainClass, Map<String, String> properties) throws IOException {
+        return start(directory, System.getProperty("java.class.path"), mainClass, properties);
     }
 
-    static JavaProgram start(Path folder, String classPath, String mainClass, Map<String, String> properties)
+    static JavaProgram start(Path directory, String classPath, String mainClass, Map<String, String> properties)
             throws IOException {
-        String file = write(folder, properties).toString();
+        String file = write(directory, properties).toString();
         return new JavaProgram(
                 List.of(java(), "-Xmx512m", "-Dlog4j2.level=INFO", "-cp", classPath, mainClass, file),
-                folder.resolve("program.log"));
+                directory.resolve("program.log"));
     }
 
     static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    static Path write(Path folder, Map<String, String> properties) throws IOException {
-        Path file = Files.createDirectories(folder).resolve("program.properties");
+    static Path write(Path directory, Map<String, String> properties) throws IOException {
+        Path file = Files.createDirectories(directory).resolve("program.properties");
         Properties values = new Properties();
         values.putAll(properties);
         try (Writer writer = Files.newBufferedWriter(file)) {
@@ -63,7 +63,7 @@ public final class JavaProgram implements AutoCloseable {
         }
     }
 
-    /** Fails if the program has ended by itself. */
+    /** Fails if the program has exited unexpectedly. */
     public void requireAlive() {
         if (!process.isAlive()) {
             throw new IllegalStateException("The program has ended; see " + log);

@@ -13,9 +13,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes 1, 2, 3 and so on to a topic, some hundred a second and each once, until it is told to stop. */
+/** Produces 1, 2, 3 and so on to a topic, each once and a few hundred per second, until it is stopped. */
 public final class Numbers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final long PAUSE_NANOS = 2_000_000;
 
     private final AtomicInteger acknowledged = new AtomicInteger();
@@ -56,7 +56,7 @@ public final class Numbers implements AutoCloseable {
     /** Waits until {@code count} more are acknowledged. */
     public void awaitMore(int count) {
         int wanted = acknowledged.get() + count;
-        await("more numbers").atMost(PATIENCE).until(() -> acknowledged.get() >= wanted);
+        await("more numbers").atMost(TIMEOUT).until(() -> acknowledged.get() >= wanted);
     }
 
     /** Writes no more; the numbers that the topic holds, in their order. */

@@ -18,20 +18,20 @@ public final class ThreeBrokers implements AutoCloseable {
     private static final String ADDRESSES = "Kafka clients";
     private static final Pattern HTTP = Pattern.compile("http://([\\w.]+:\\d+)");
 
-    private final Path folder;
+    private final Path directory;
     private final Process up;
     private final String bootstrap;
     private final String http;
 
-    private ThreeBrokers(Path folder, Process up, String bootstrap, String http) {
+    private ThreeBrokers(Path directory, Process up, String bootstrap, String http) {
         this.http = http;
-        this.folder = folder;
+        this.directory = directory;
         this.up = up;
         this.bootstrap = bootstrap;
     }
 
     /** Returns when all three serve. */
-    public static ThreeBrokers start(Path folder) throws IOException {
+    public static ThreeBrokers start(Path directory) throws IOException {
         Process up = freshet(
                         "up",
                         "--brokers",
@@ -41,26 +41,26 @@ public final class ThreeBrokers implements AutoCloseable {
                         "--http-port",
                         "0",
                         "--data",
-                        folder.toString(),
+                        directory.toString(),
                         // A busy machine must not take living brokers for dead.
                         "--override",
                         "broker.session.timeout.ms=9000")
                 .redirectErrorStream(true)
                 .start();
-        List<String> said = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         String addresses = "";
         BufferedReader output = new BufferedReader(new InputStreamReader(up.getInputStream(), StandardCharsets.UTF_8));
         for (String line = output.readLine(); line != null; line = output.readLine()) {
-            said.add(line);
+            reported.add(line);
             if (line.strip().startsWith(ADDRESSES)) {
                 addresses = line.strip().substring(ADDRESSES.length()).strip();
             }
             Matcher http = HTTP.matcher(line);
             if (!addresses.isEmpty() && http.find()) {
-                return new ThreeBrokers(folder, up, addresses, http.group(1));
+                return new ThreeBrokers(directory, up, addresses, http.group(1));
             }
         }
-        throw new IOException("The brokers did not start: " + said);
+        throw new IOException("The brokers did not start: " + reported);
     }
 
     private static ProcessBuilder freshet(String... arguments) {
@@ -79,7 +79,7 @@ public final class ThreeBrokers implements AutoCloseable {
 
     /** kill -9 of broker 1, 2 or 3. */
     public void kill(int id) throws IOException, InterruptedException {
-        run("broker", "kill", Integer.toString(id), "--data", folder.toString());
+        run("broker", "kill", Integer.toString(id), "--data", directory.toString());
     }
 
     /** Host and port of broker 1's HTTP listener. */
@@ -87,20 +87,20 @@ public final class ThreeBrokers implements AutoCloseable {
         return http;
     }
 
-    /** What {@code freshet query} answers, as JSON. */
+    /** The output of {@code freshet query}, as JSON. */
     public String query(String sql) throws IOException, InterruptedException {
         return run("query", "--http", http, "--output", "json", "--limit", "0", sql);
     }
 
     /** Runs a command of {@code freshet}, and returns its output. Fails unless it exits with 0. */
     public String run(String... arguments) throws IOException, InterruptedException {
-        Path errors = folder.resolveSibling("command-errors.log");
+        Path errors = directory.resolveSibling("command-errors.log");
         Process process = freshet(arguments).redirectError(errors.toFile()).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String reported = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", arguments) + ": " + said + Files.readString(errors));
+            throw new IOException(String.join(" ", arguments) + ": " + reported + Files.readString(errors));
         }
-        return said;
+        return reported;
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class ThreeBrokers implements AutoCloseable {
         up.destroy();
         try {
             if (!up.waitFor(90, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("The brokers in " + folder + " do not stop");
+                throw new IllegalStateException("The brokers in " + directory + " do not stop");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

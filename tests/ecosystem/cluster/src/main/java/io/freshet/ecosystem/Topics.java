@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** What is in a cluster's topics, seen with an ordinary client. */
 public final class Topics {
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
+    private static final Duration TIMEOUT = Duration.ofSeconds(300);
 
     private final String bootstrap;
 
@@ -44,7 +44,7 @@ public final class Topics {
     /** Waits until committed records have these values, in any order and each once. */
     public void awaitValues(String topic, Collection<String> expected) {
         await(topic + " has " + expected.size() + " values")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(values(topic)).hasSizeGreaterThanOrEqualTo(expected.size()));
         assertThat(values(topic).stream().sorted().toList())
@@ -54,7 +54,7 @@ public final class Topics {
     /** Waits until there are at least {@code count} committed records. */
     public void awaitCount(String topic, int count) {
         await(count + " records of " + topic)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> values(topic).size() >= count);
     }

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** A file becomes a topic, each line once, and the topic becomes a file, while a broker and then the worker are killed. */
 class ConnectST {
     private static final int LINES_EACH = 5_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
+    private static final Duration TIMEOUT = Duration.ofSeconds(300);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> written = new ArrayList<>();
 
     @Test
     void eachLineOfAFileIsOnceInTheTopicAndReachesTheOtherFile() throws Exception {
-        Path source = Files.createFile(folder.resolve("source.txt"));
-        Path sink = folder.resolve("sink.txt");
-        try (ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"));
-                ConnectWorker worker = ConnectWorker.start(folder.resolve("worker"), brokers.bootstrap())) {
+        Path source = Files.createFile(directory.resolve("source.txt"));
+        Path sink = directory.resolve("sink.txt");
+        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), brokers.bootstrap())) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("lines", 1);
             worker.put(
@@ -80,7 +80,7 @@ class ConnectST {
 
     private static void awaitLine(Path sink, int number) {
         await("line " + number)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> Files.exists(sink) && Files.readAllLines(sink).contains("line " + number));
     }

@@ -39,15 +39,15 @@ class DebeziumST {
     private static final String DIGEST = "select md5(string_agg(id || ':' || note, ',' order by id)) from orders";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
-    void topicAndTableFollowTheDatabase(@TempDir Path databaseFolder) throws Exception {
-        try (Postgres postgres = new Postgres(databaseFolder);
+    void topicAndTableFollowTheDatabase(@TempDir Path databaseDirectory) throws Exception {
+        try (Postgres postgres = new Postgres(databaseDirectory);
                 Connection connection = postgres.connect();
                 Statement sql = connection.createStatement();
-                ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"));
-                ConnectWorker worker = ConnectWorker.start(folder.resolve("worker"), brokers.bootstrap())) {
+                ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), brokers.bootstrap())) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create(TOPIC, 3, AS_TABLE);
             sql.execute("create table orders (id int primary key, note text)");
@@ -71,9 +71,9 @@ class DebeziumST {
     }
 
     private static String digest(Statement sql) throws SQLException {
-        try (ResultSet answer = sql.executeQuery(DIGEST)) {
-            answer.next();
-            return answer.getString(1);
+        try (ResultSet response = sql.executeQuery(DIGEST)) {
+            response.next();
+            return response.getString(1);
         }
     }
 

@@ -20,28 +20,28 @@ final class Postgres implements AutoCloseable {
     static final String USER = "postgres";
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
 
-    private final Path folder;
+    private final Path directory;
     private final int port = JavaProgram.freePort();
     private final Process server;
 
-    /** @param folder an empty one that other users can reach */
-    Postgres(Path folder) throws IOException, InterruptedException {
-        this.folder = folder;
+    /** @param directory an empty one that other users can reach */
+    Postgres(Path directory) throws IOException, InterruptedException {
+        this.directory = directory;
         if (isRoot()) {
             Files.setOwner(
-                    folder,
-                    folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
+                    directory,
+                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
         }
         if (start("initdb", "-D", "data", "-U", USER, "--auth=trust", "--encoding=UTF8", "--no-sync")
                         .waitFor()
                 != 0) {
-            throw new IOException(Files.readString(folder.resolve("initdb.log")));
+            throw new IOException(Files.readString(directory.resolve("initdb.log")));
         }
         server = start(
                 "postgres", "-D", "data", "-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "wal_level=logical");
     }
 
-    /** PostgreSQL refuses to run as root. */
+    /** PostgreSQL cannot run as root. */
     private static boolean isRoot() {
         return System.getProperty("user.name").equals("root");
     }
@@ -59,9 +59,9 @@ final class Postgres implements AutoCloseable {
         }
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(program + ".log").toFile())
+                .redirectOutput(directory.resolve(program + ".log").toFile())
                 .start();
     }
 

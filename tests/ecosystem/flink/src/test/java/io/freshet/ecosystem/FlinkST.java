@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** A job copies a topic exactly once. A broker is killed; then the job is broken off and begins again at its last checkpoint. */
 class FlinkST {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void eachRecordIsCopiedOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"))) {
+        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("in", 3);
             topics.create("out", 3);
@@ -53,7 +53,7 @@ class FlinkST {
         }
     }
 
-    /** The local cluster ends with its job, and answers no question about it afterwards. */
+    /** The local cluster shuts down with its job, so the job cannot be queried afterwards. */
     private static void cancel(JobClient job) throws Exception {
         var ended = job.getJobExecutionResult().handle((result, cancelled) -> true);
         job.cancel();
@@ -64,7 +64,7 @@ class FlinkST {
         Configuration settings = new Configuration();
         settings.set(
                 CheckpointingOptions.CHECKPOINTS_DIRECTORY,
-                folder.resolve("checkpoints").toUri().toString());
+                directory.resolve("checkpoints").toUri().toString());
         settings.set(CheckpointingOptions.CHECKPOINTING_INTERVAL, Duration.ofSeconds(1));
         settings.set(
                 CheckpointingOptions.EXTERNALIZED_CHECKPOINT_RETENTION,
@@ -98,7 +98,7 @@ class FlinkST {
     }
 
     private Path lastCheckpoint() throws IOException {
-        try (var files = Files.walk(folder.resolve("checkpoints"))) {
+        try (var files = Files.walk(directory.resolve("checkpoints"))) {
             return files.filter(file -> file.endsWith("_metadata"))
                     .max(Comparator.comparing((Path file) -> file.toFile().lastModified()))
                     .orElseThrow()

@@ -22,18 +22,18 @@ class MirrorMakerST {
             "config.storage.replication.factor");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void eachRecordIsCopiedOnceInBothDirections() throws Exception {
-        try (ApacheKafka kafka = ApacheKafka.start(folder.resolve("kafka"));
-                ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"))) {
+        try (ApacheKafka kafka = ApacheKafka.start(directory.resolve("kafka"));
+                ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics theirs = new Topics(kafka.bootstrap());
             Topics ours = new Topics(brokers.bootstrap());
             theirs.create("numbers", 3);
             ours.create("numbers", 3);
             try (JavaProgram mirror = JavaProgram.start(
-                            folder.resolve("mirror"),
+                            directory.resolve("mirror"),
                             "org.apache.kafka.connect.mirror.MirrorMaker",
                             settings(kafka, brokers));
                     Numbers inbound = Numbers.writeTo(kafka.bootstrap(), "numbers");

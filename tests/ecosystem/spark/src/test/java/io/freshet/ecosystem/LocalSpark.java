@@ -8,7 +8,7 @@ import org.apache.spark.sql.SparkSession;
 final class LocalSpark {
     private LocalSpark() {}
 
-    static SparkSession start(ThreeBrokers brokers, Path folder) {
+    static SparkSession start(ThreeBrokers brokers, Path directory) {
         SparkSession spark = SparkSession.builder()
                 .master("local[2]")
                 .config("spark.ui.enabled", "false")
@@ -16,7 +16,7 @@ final class LocalSpark {
                 .config("spark.driver.bindAddress", "127.0.0.1")
                 .config("spark.sql.shuffle.partitions", "2")
                 .config("spark.sql.session.timeZone", "UTC")
-                .config("spark.sql.warehouse.dir", folder.toString())
+                .config("spark.sql.warehouse.dir", directory.toString())
                 .config("spark.sql.catalog.freshet", "org.apache.iceberg.spark.SparkCatalog")
                 .config("spark.sql.catalog.freshet.type", "rest")
                 .config("spark.sql.catalog.freshet.uri", "http://" + brokers.http() + "/iceberg")

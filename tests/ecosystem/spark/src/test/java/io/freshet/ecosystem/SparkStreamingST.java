@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** A streaming query copies a topic into files, each record once. A broker is killed; the query is stopped and started again. */
 class SparkStreamingST {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void eachRecordIsInTheFilesOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"));
-                SparkSession spark = LocalSpark.start(brokers, folder.resolve("spark"))) {
+        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                SparkSession spark = LocalSpark.start(brokers, directory.resolve("spark"))) {
             new Topics(brokers.bootstrap()).create("in", 3);
             try (Numbers numbers = Numbers.writeTo(brokers.bootstrap(), "in")) {
                 StreamingQuery first = copy(spark, brokers);
@@ -38,7 +38,7 @@ class SparkStreamingST {
                 second.stop();
 
                 List<String> copied = spark.read()
-                        .parquet(folder.resolve("out").toString())
+                        .parquet(directory.resolve("out").toString())
                         .as(Encoders.STRING())
                         .collectAsList();
                 assertThat(copied.stream()
@@ -69,7 +69,7 @@ class SparkStreamingST {
                 .selectExpr("cast(value as string)")
                 .writeStream()
                 .format("parquet")
-                .option("checkpointLocation", folder.resolve("checkpoints").toString())
-                .start(folder.resolve("out").toString());
+                .option("checkpointLocation", directory.resolve("checkpoints").toString())
+                .start(directory.resolve("out").toString());
     }
 }

@@ -56,12 +56,12 @@ class SparkTablesST {
             "concat_ws('|', _kafka.partition, _kafka.offset, %s(_kafka.timestamp), _kafka.headers[%2$d].key, hex(_kafka.headers[%2$d].value), _key, id, text, later.city)";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void allThreeReadTheSameRows() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"));
-                SparkSession spark = LocalSpark.start(brokers, folder.resolve("spark"))) {
+        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                SparkSession spark = LocalSpark.start(brokers, directory.resolve("spark"))) {
             Topics topics = new Topics(brokers.bootstrap());
             for (String topic : TOPICS.keySet()) {
                 Map<String, String> settings = new HashMap<>(TOPICS.get(topic));

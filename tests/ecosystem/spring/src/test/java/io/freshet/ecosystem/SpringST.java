@@ -18,11 +18,11 @@ import org.springframework.kafka.transaction.KafkaTransactionManager;
 /** Three listeners copy a topic in transactions, each record once, while a broker is killed. */
 class SpringST {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void eachRecordIsCopiedOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(folder.resolve("brokers"))) {
+        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("in", 3);
             topics.create("out", 3);

@@ -47,7 +47,7 @@ public class TableWriterBench {
     @Param({"avro", "json"})
     public String format;
 
-    private Path folder;
+    private Path directory;
     private HttpServer registry;
     private Warehouse warehouse;
     private PublishSettings settings;
@@ -61,8 +61,8 @@ public class TableWriterBench {
         boolean isAvro = format.equals("avro");
         records = Orders.records(ROWS, isAvro);
         registry = startRegistry();
-        folder = Files.createTempDirectory("table-writer");
-        warehouse = Warehouse.create(folder);
+        directory = Files.createTempDirectory("table-writer");
+        warehouse = Warehouse.create(directory);
         Map<String, String> values = new HashMap<>(Map.of("table.value.format", format));
         if (isAvro) {
             values.put(
@@ -76,11 +76,11 @@ public class TableWriterBench {
     }
 
     private static HttpServer startRegistry() throws IOException {
-        byte[] answer = new ObjectMapper().writeValueAsBytes(Map.of("schema", Orders.SCHEMA.toString()));
+        byte[] response = new ObjectMapper().writeValueAsBytes(Map.of("schema", Orders.SCHEMA.toString()));
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(200, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
         server.start();
@@ -91,7 +91,7 @@ public class TableWriterBench {
     public void close() throws IOException {
         registry.stop(0);
         warehouse.close();
-        Utils.delete(folder.toFile());
+        Utils.delete(directory.toFile());
     }
 
     @Benchmark

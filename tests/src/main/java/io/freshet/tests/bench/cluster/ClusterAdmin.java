@@ -58,14 +58,14 @@ final class ClusterAdmin implements AutoCloseable {
         return leader % Nodes.VOTERS + 1;
     }
 
-    /** Gives these partitions to one broker alone, and waits until it leads them all and nothing is under way. */
+    /** Reassigns the partitions to a single broker, and waits until it leads all of them and no reassignment is in progress. */
     void moveTo(String topic, List<Integer> partitions, int broker) throws InterruptedException, ExecutionException {
-        Map<TopicPartition, Optional<NewPartitionReassignment>> wishes = new HashMap<>();
+        Map<TopicPartition, Optional<NewPartitionReassignment>> pendingReassignments = new HashMap<>();
         for (int partition : partitions) {
-            wishes.put(
+            pendingReassignments.put(
                     new TopicPartition(topic, partition), Optional.of(new NewPartitionReassignment(List.of(broker))));
         }
-        admin.alterPartitionReassignments(wishes).all().get();
+        admin.alterPartitionReassignments(pendingReassignments).all().get();
         await("broker " + broker + " leads what was moved", () -> {
             List<TopicPartitionInfo> all = describe(topic).partitions();
             return partitions.stream().allMatch(partition -> isLedBy(all.get(partition), broker))
@@ -116,17 +116,17 @@ final class ClusterAdmin implements AutoCloseable {
                 admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic), topic);
     }
 
-    private interface Question {
+    private interface Query {
         boolean holds() throws InterruptedException, ExecutionException;
     }
 
     /** Asks again until it holds; requests that fail count as no. */
-    private static void await(String what, Question question) throws InterruptedException {
+    private static void await(String what, Query request) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
             Exception failure = null;
             try {
-                if (question.holds()) {
+                if (request.holds()) {
                     return;
                 }
             } catch (ExecutionException e) {

@@ -70,43 +70,47 @@ public final class ClusterBench {
         int sessionMs = Integer.parseInt(arguments[7]);
         for (String kind : List.of("freshet", "kafka")) {
             if (servers.equals("all") || List.of(servers.split(",", -1)).contains(kind)) {
-                Path folder = Files.createDirectories(work.resolve(kind));
+                Path directory = Files.createDirectories(work.resolve(kind));
                 try (Nodes nodes = kind.equals("kafka")
-                        ? new KafkaNodes(Path.of(arguments[1]), folder, "-Xms256m -Xmx1g", sessionMs)
+                        ? new KafkaNodes(Path.of(arguments[1]), directory, "-Xms256m -Xmx1g", sessionMs)
                         : new FreshetNodes(
                                 Path.of(arguments[0]).toAbsolutePath(),
-                                folder,
+                                directory,
                                 Map.of(),
                                 Map.of("KAFKA_HEAP_OPTS", "-Xms256m -Xmx512m -XX:MaxDirectMemorySize=512m"))) {
                     bench.measure(nodes);
                 }
-                Commands.delete(folder);
+                Commands.delete(directory);
             }
         }
         bench.report();
     }
 
     /** Measures Apache Kafka with its default heap and settings, and returns the figures by name. */
-    public Map<String, Double> measureKafka(Path libraries, Path folder) throws Exception {
-        try (Nodes nodes = new KafkaNodes(libraries, folder, "-Xms1g -Xmx1g", 0)) {
+    public Map<String, Double> measureKafka(Path libraries, Path directory) throws Exception {
+        try (Nodes nodes = new KafkaNodes(libraries, directory, "-Xms1g -Xmx1g", 0)) {
             return measure(nodes);
         }
     }
 
     /** Measures Freshet with the given settings and environment variables, and returns the figures by name. */
     public Map<String, Double> measureFreshet(
-            Path distribution, Path folder, Map<String, String> settings, Map<String, String> environment)
+            Path distribution, Path directory, Map<String, String> settings, Map<String, String> environment)
             throws Exception {
-        try (Nodes nodes = new FreshetNodes(distribution, folder, settings, environment)) {
+        try (Nodes nodes = new FreshetNodes(distribution, directory, settings, environment)) {
             return measure(nodes);
         }
     }
 
     /** Only kills brokers, each after a few seconds of writes. Returns {@link #LAST_PARTITION_MS} of each round. */
     public static List<Long> failoverMs(
-            Path distribution, Path folder, Map<String, String> settings, Map<String, String> environment, int rounds)
+            Path distribution,
+            Path directory,
+            Map<String, String> settings,
+            Map<String, String> environment,
+            int rounds)
             throws Exception {
-        try (Nodes nodes = new FreshetNodes(distribution, folder, settings, environment);
+        try (Nodes nodes = new FreshetNodes(distribution, directory, settings, environment);
                 ClusterAdmin admin = start(nodes)) {
             return new ClusterBench(0, 0, rounds, false).kill(nodes, admin, WRITES_BEFORE_KILL);
         }
@@ -199,7 +203,7 @@ public final class ClusterBench {
             nodes.start(Nodes.COUNT);
             admin.awaitBrokers(Nodes.COUNT);
             note(nodes, "time for a new broker to join, s", secondsSince(begin));
-            double before = mibIn(nodes.folder(Nodes.COUNT));
+            double before = mibIn(nodes.directory(Nodes.COUNT));
             List<Integer> moved = IntStream.range(0, partitions)
                     .filter(i -> movesAll || i % 2 == 0)
                     .boxed()
@@ -211,7 +215,7 @@ public final class ClusterBench {
             clock.awaitAll();
             note(nodes, "produce p99 during the move, ms", clock.latencyMs(99));
             note(nodes, "maximum produce latency during the move, ms", clock.latencyMs(100));
-            note(nodes, "data copied to the new broker's disk, MiB", mibIn(nodes.folder(Nodes.COUNT)) - before);
+            note(nodes, "data copied to the new broker's disk, MiB", mibIn(nodes.directory(Nodes.COUNT)) - before);
         }
     }
 
@@ -280,12 +284,12 @@ public final class ClusterBench {
         return (System.nanoTime() - beginNanos) / (double) TimeUnit.SECONDS.toNanos(1);
     }
 
-    /** What a folder takes on the disk: Kafka's indexes are files with holes. */
-    private static double mibIn(Path folder) throws IOException {
-        Process du = new ProcessBuilder("du", "-sk", folder.toString())
+    /** The disk usage of a directory, which accounts for Kafka's sparse index files. */
+    private static double mibIn(Path directory) throws IOException {
+        Process du = new ProcessBuilder("du", "-sk", directory.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return Long.parseLong(answer.split("\\s", 2)[0]) / 1024.0;
+        String response = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Long.parseLong(response.split("\\s", 2)[0]) / 1024.0;
     }
 }

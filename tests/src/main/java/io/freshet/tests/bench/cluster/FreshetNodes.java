@@ -2,8 +2,8 @@
 package io.freshet.tests.bench.cluster;
 
 import io.freshet.cli.local.NodeProcess;
-import io.freshet.command.local.Fleet;
-import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalCluster;
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.tests.bench.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,23 +15,23 @@ import java.util.stream.Collectors;
 
 /** The nodes of {@code freshet up --brokers 4}, except that they are started individually and automatic balancing is disabled. */
 final class FreshetNodes implements Nodes {
-    private final Fleet fleet;
+    private final LocalCluster cluster;
     private final List<NodeProcess> processes = new ArrayList<>();
 
     /** Formats the nodes' directories. {@code overrides} and {@code variables} apply to all nodes. */
-    FreshetNodes(Path distribution, Path folder, Map<String, String> overrides, Map<String, String> variables)
+    FreshetNodes(Path distribution, Path directory, Map<String, String> overrides, Map<String, String> variables)
             throws IOException, InterruptedException {
         Map<String, String> settings = new HashMap<>(overrides);
         settings.put("balance.enabled", "false");
-        this.fleet = Fleet.create(folder, COUNT, 0, settings);
+        this.cluster = LocalCluster.create(directory, COUNT, 0, settings);
         Map<String, String> environment = new HashMap<>(variables);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("LOG_DIR", folder.toString());
-        for (FleetNode node : fleet.nodes()) {
+        environment.put("LOG_DIR", directory.toString());
+        for (LocalClusterNode node : cluster.nodes()) {
             List<String> format = new ArrayList<>();
             format.add(distribution.resolve("bin/kafka-storage.sh").toString());
-            format.addAll(fleet.formatArguments(node));
-            Commands.run(format, environment, node.folder().resolve("format.log"));
+            format.addAll(cluster.formatArguments(node));
+            Commands.run(format, environment, node.directory().resolve("format.log"));
             processes.add(new NodeProcess(
                     node, List.of(distribution.resolve("bin/freshet").toString()), environment));
         }
@@ -44,7 +44,10 @@ final class FreshetNodes implements Nodes {
 
     @Override
     public String bootstrap() {
-        return fleet.nodes().stream().limit(VOTERS).map(FleetNode::bootstrap).collect(Collectors.joining(","));
+        return cluster.nodes().stream()
+                .limit(VOTERS)
+                .map(LocalClusterNode::bootstrap)
+                .collect(Collectors.joining(","));
     }
 
     @Override
@@ -58,8 +61,8 @@ final class FreshetNodes implements Nodes {
     }
 
     @Override
-    public Path folder(int id) {
-        return fleet.node(id).folder();
+    public Path directory(int id) {
+        return cluster.node(id).directory();
     }
 
     @Override

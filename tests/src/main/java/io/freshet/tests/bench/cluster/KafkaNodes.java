@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/** Apache Kafka with the JVM flags of its own start script but the heap, which is told. */
+/** Apache Kafka with the JVM flags of its start script, except for a configurable heap size. */
 final class KafkaNodes implements Nodes {
     private final Path libraries;
-    private final Path folder;
+    private final Path directory;
     private final String heap;
     private final List<Integer> ports = new ArrayList<>();
     private final List<Integer> controllerPorts = new ArrayList<>();
@@ -29,9 +29,9 @@ final class KafkaNodes implements Nodes {
      *
      * @param sessionMs after which a silent broker is fenced; 0: as Kafka has it
      */
-    KafkaNodes(Path libraries, Path folder, String heap, int sessionMs) throws IOException, InterruptedException {
+    KafkaNodes(Path libraries, Path directory, String heap, int sessionMs) throws IOException, InterruptedException {
         this.libraries = libraries;
-        this.folder = folder;
+        this.directory = directory;
         this.heap = heap;
         choosePorts();
         String voters = IntStream.rangeClosed(1, VOTERS)
@@ -39,7 +39,7 @@ final class KafkaNodes implements Nodes {
                 .collect(Collectors.joining(","));
         String clusterId = Uuid.randomUuid().toString();
         for (int id = 1; id <= COUNT; id++) {
-            Files.createDirectories(folder(id));
+            Files.createDirectories(directory(id));
             Files.write(properties(id), settings(id, sessionMs));
             List<String> format = java(
                     "-Xmx256m",
@@ -50,7 +50,7 @@ final class KafkaNodes implements Nodes {
                     "-c",
                     properties(id).toString());
             format.addAll(isVoter(id) ? List.of("--initial-controllers", voters) : List.of("--no-initial-controllers"));
-            Commands.run(format, Map.of(), folder(id).resolve("format.log"));
+            Commands.run(format, Map.of(), directory(id).resolve("format.log"));
         }
     }
 
@@ -82,7 +82,7 @@ final class KafkaNodes implements Nodes {
                                 .limit(VOTERS)
                                 .map(port -> "127.0.0.1:" + port)
                                 .collect(Collectors.joining(",")),
-                "log.dirs=" + folder(id).resolve("data")));
+                "log.dirs=" + directory(id).resolve("data")));
         if (sessionMs > 0) {
             lines.add("broker.session.timeout.ms=" + sessionMs);
             lines.add("broker.heartbeat.interval.ms=" + Math.max(1, sessionMs / 6));
@@ -91,7 +91,7 @@ final class KafkaNodes implements Nodes {
     }
 
     private Path properties(int id) {
-        return folder(id).resolve("server.properties");
+        return directory(id).resolve("server.properties");
     }
 
     private List<String> java(String... arguments) {
@@ -127,7 +127,7 @@ final class KafkaNodes implements Nodes {
         processes[id - 1] = new ProcessBuilder(java(flags.toArray(String[]::new)))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder(id).resolve("server.log").toFile()))
+                        directory(id).resolve("server.log").toFile()))
                 .start();
     }
 
@@ -137,8 +137,8 @@ final class KafkaNodes implements Nodes {
     }
 
     @Override
-    public Path folder(int id) {
-        return folder.resolve("node-" + id);
+    public Path directory(int id) {
+        return directory.resolve("node-" + id);
     }
 
     @Override

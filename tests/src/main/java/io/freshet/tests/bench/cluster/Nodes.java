@@ -21,7 +21,7 @@ interface Nodes extends AutoCloseable {
     void kill(int id);
 
     /** All that the node keeps on its own disk. */
-    Path folder(int id);
+    Path directory(int id);
 
     @Override
     void close();

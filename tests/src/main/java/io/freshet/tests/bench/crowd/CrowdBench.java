@@ -19,9 +19,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures how long one client's records take to be acknowledged, in turn alone and beside a crowd: a producer that ignores its quota,
- * handshakes that are never finished, logins with a wrong password without a pause, and connections that do nothing. Started by
- * {@code tests/bench/crowd.sh}.
+ * Measures one client's produce latency, alternately alone and with noisy neighbors: a producer that ignores its quota, incomplete
+ * handshakes, continuous authentication attempts with a wrong password, and idle connections. Started by {@code tests/bench/crowd.sh}.
  */
 public final class CrowdBench {
     private static final int RECORD_BYTES = 1024;
@@ -30,22 +29,25 @@ public final class CrowdBench {
     private static final int WARM_UP_RECORDS = 30_000;
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final CrowdProcess crowd;
+    private final CrowdProcess neighbors;
     private final long phaseNanos;
 
-    private CrowdBench(KafkaProducer<byte[], byte[]> producer, CrowdProcess crowd, int seconds) {
+    private CrowdBench(KafkaProducer<byte[], byte[]> producer, CrowdProcess neighbors, int seconds) {
         this.producer = producer;
-        this.crowd = crowd;
+        this.neighbors = neighbors;
         this.phaseNanos = TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** Arguments: HOST:PORT, the file with clients' settings, idle connections, unfinished handshakes, wrong logins at a time, seconds, rounds. */
+    /**
+     * Arguments: HOST:PORT, client configuration file, idle connections, incomplete handshakes, concurrent failing authentications,
+     * seconds, rounds.
+     */
     public static void main(String[] a) throws Exception {
         int rounds = Integer.parseInt(a[6]);
         try (var producer = new KafkaProducer<>(
                         settings(a[0], a[1]), new ByteArraySerializer(), new ByteArraySerializer());
-                CrowdProcess crowd = new CrowdProcess(a[0], a[1])) {
-            CrowdBench bench = new CrowdBench(producer, crowd, Integer.parseInt(a[5]));
+                CrowdProcess neighbors = new CrowdProcess(a[0], a[1])) {
+            CrowdBench bench = new CrowdBench(producer, neighbors, Integer.parseInt(a[5]));
             bench.warmUp();
             bench.compare(Kind.FLOOD, 1, rounds);
             bench.compare(Kind.WRONG_PASSWORDS, Integer.parseInt(a[4]), rounds);
@@ -83,9 +85,9 @@ public final class CrowdBench {
         String name = count + " " + kind.name().toLowerCase(Locale.ROOT);
         double beforeMs = phase("alone");
         for (int round = 0; round < rounds; round++) {
-            crowd.begin(kind, count);
+            neighbors.begin(kind, count);
             double besideMs = phase(name);
-            String outcome = crowd.end();
+            String outcome = neighbors.end();
             double afterMs = phase("alone");
             System.out.printf(
                     Locale.ROOT, "=> %s: p99 %.2f x alone; %s%n", name, 2 * besideMs / (beforeMs + afterMs), outcome);

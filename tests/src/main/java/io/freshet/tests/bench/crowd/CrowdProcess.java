@@ -15,13 +15,13 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The clients that misbehave, in a process of their own. They stand for other machines, so they get only the CPU that nobody else wants;
- * what the server does for them is not held back. The process ends with the one that has started it.
+ * Runs the noisy neighbors in a separate process. They represent other machines, so they get only idle CPU time; the server's work for them
+ * is not restricted. The process exits with its parent.
  */
 final class CrowdProcess implements AutoCloseable {
     private final Process process;
     private final PrintStream orders;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
 
     enum Kind {
         FLOOD,
@@ -40,26 +40,26 @@ final class CrowdProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         orders = new PrintStream(process.getOutputStream(), true, UTF_8);
-        answers = process.inputReader(UTF_8);
+        responses = process.inputReader(UTF_8);
     }
 
     /** Returns when they are at it. */
     void begin(Kind kind, int count) throws IOException {
-        ask(kind + " " + count);
+        send(kind + " " + count);
     }
 
     /** Returns what they have achieved. */
     String end() throws IOException {
-        return ask("end");
+        return send("end");
     }
 
-    private String ask(String order) throws IOException {
+    private String send(String order) throws IOException {
         orders.println(order);
-        String answer = answers.readLine();
-        if (answer == null) {
+        String response = responses.readLine();
+        if (response == null) {
             throw new IOException("The crowd has ended at '" + order + "'; its error stands above");
         }
-        return answer;
+        return response;
     }
 
     @Override
@@ -67,32 +67,32 @@ final class CrowdProcess implements AutoCloseable {
         process.destroy();
     }
 
-    /** Arguments: HOST:PORT, the file with clients' settings. Answers each line of its input with one line. */
+    /** Arguments: HOST:PORT, client configuration file. Responds to each input line with one line. */
     public static void main(String[] arguments) throws Exception {
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         System.setOut(System.err);
         Properties client = CrowdBench.settings(arguments[0], arguments[1]);
-        Door door = new Door(arguments[0], client);
+        BrokerAccess access = new BrokerAccess(arguments[0], client);
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String order = orders.readLine(); order != null; order = orders.readLine()) {
             String[] words = order.split(" ", 2);
             String outcome;
-            try (Misbehaviour clients = start(Kind.valueOf(words[0]), Integer.parseInt(words[1]), client, door)) {
-                answers.println("begun");
+            try (Misbehavior clients = start(Kind.valueOf(words[0]), Integer.parseInt(words[1]), client, access)) {
+                responses.println("begun");
                 orders.readLine();
                 outcome = clients.outcome();
             }
-            answers.println(outcome);
+            responses.println(outcome);
         }
     }
 
-    private static Misbehaviour start(Kind kind, int count, Properties client, Door door)
+    private static Misbehavior start(Kind kind, int count, Properties client, BrokerAccess access)
             throws ExecutionException, InterruptedException {
         return switch (kind) {
             case FLOOD -> new Flood(client);
-            case IDLE -> Crowd.idle(door, count);
-            case UNFINISHED -> Crowd.unfinished(door, count);
-            case WRONG_PASSWORDS -> Crowd.wrongPasswords(door, count);
+            case IDLE -> NoisyNeighbors.idle(access, count);
+            case UNFINISHED -> NoisyNeighbors.unfinished(access, count);
+            case WRONG_PASSWORDS -> NoisyNeighbors.wrongPasswords(access, count);
         };
     }
 }

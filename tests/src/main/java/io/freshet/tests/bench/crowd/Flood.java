@@ -19,8 +19,8 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A producer with a quota that writes as fast as it can. With acks=0 it gets no answers, so it never hears that it is to pause. */
-final class Flood implements Misbehaviour {
+/** A producer with a quota that writes as fast as it can. With acks=0 it receives no responses, and therefore no throttle time. */
+final class Flood implements Misbehavior {
     private static final String NAME = "flood";
     private static final double QUOTA_BYTES = 1 << 20;
     private static final int RECORD_BYTES = 1024;

@@ -83,19 +83,19 @@ public final class MetadataScale {
         // stream each.
         long compacted = objects - objects / 1000;
         LongPredicate goesOn = done -> done < compacted - had && secondsSince(beganNs) < seconds;
-        long made = filling.compacted(goesOn);
-        boolean isCompacted = had + made >= compacted;
+        long created = filling.compacted(goesOn);
+        boolean isCompacted = had + created >= compacted;
         if (isCompacted) {
-            long young = Math.min(objects / 1000, objects - had - made);
-            made += filling.uploads(done -> done < young && secondsSince(beganNs) < seconds * 1.2);
+            long young = Math.min(objects / 1000, objects - had - created);
+            created += filling.uploads(done -> done < young && secondsSince(beganNs) < seconds * 1.2);
         }
         result("fill.objects.s", secondsSince(beganNs));
         result("fill.snapshots", voter.counted("freshet.metadata.snapshots"));
-        System.out.println("OBJECTS " + (had + made) + (had + made >= objects ? " complete" : " more"));
+        System.out.println("OBJECTS " + (had + created) + (had + created >= objects ? " complete" : " more"));
         disk(voter);
     }
 
-    /** Keeps a few commands under way. */
+    /** Keeps a few commands in flight. */
     private static final class Filling {
         private final ScaleUploads uploads;
         private final Semaphore permits = new Semaphore(FILL_IN_FLIGHT);
@@ -107,27 +107,27 @@ public final class MetadataScale {
 
         /** Uploads the same streams twice and compacts them into one object for each stream; returns the number of objects. */
         long compacted(LongPredicate goesOn) throws Exception {
-            long made = 0;
-            while (goesOn.test(made)) {
+            long created = 0;
+            while (goesOn.test(created)) {
                 Upload first = uploads.nextUpload();
                 Upload second = uploads.again(first);
                 SegmentReplacement compaction = uploads.compaction(first, second);
-                made += first.segments().size();
+                created += first.segments().size();
                 start(uploads.commit(first)
                         .thenCombine(uploads.commit(second), (one, other) -> one)
                         .thenCompose(done -> uploads.compact(compaction, first, second)));
             }
             finish();
-            return made;
+            return created;
         }
 
         long uploads(LongPredicate goesOn) throws Exception {
-            long made = 0;
-            for (; goesOn.test(made); made++) {
+            long created = 0;
+            for (; goesOn.test(created); created++) {
                 start(uploads.commit(uploads.nextUpload()));
             }
             finish();
-            return made;
+            return created;
         }
 
         private void start(CompletableFuture<?> command) throws Exception {

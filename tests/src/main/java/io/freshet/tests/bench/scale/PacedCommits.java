@@ -9,8 +9,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads at a steady rate, whatever the answers take; latency counts from when the commit was due, so that a stop shows in
- * all that it delayed. Used by one thread.
+ * Uploads at a fixed rate, regardless of response times. Latency is measured from a commit's scheduled time, so that a stall is reflected
+ * in every commit that it delayed. Not thread-safe.
  */
 final class PacedCommits {
     private static final long MIN_NS = TimeUnit.SECONDS.toNanos(2);
@@ -80,7 +80,7 @@ final class PacedCommits {
             return histogramUs.getMaxValue() / 1e3;
         }
 
-        /** The longest time in which no commit was answered. */
+        /** The longest interval without a commit response. */
         synchronized double longestGapMs() {
             return longestGapNs / 1e6;
         }

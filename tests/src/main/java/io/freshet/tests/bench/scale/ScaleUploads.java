@@ -76,7 +76,7 @@ final class ScaleUploads {
         return new Upload(brokerId, objectId, segments);
     }
 
-    /** Sends the commit; completes when it is answered, and fails if anything was refused. */
+    /** Sends the commit. The future completes with the response, and fails if any part was rejected. */
     CompletableFuture<Upload> commit(Upload upload) {
         long bytes = upload.segments().size() * SEGMENT_BYTES;
         return controller
@@ -86,7 +86,7 @@ final class ScaleUploads {
                         upload.brokerId(),
                         brokers.brokerEpoch(upload.brokerId()),
                         upload.segments()))
-                .thenApply(refused -> all(upload, refused));
+                .thenApply(rejected -> all(upload, rejected));
     }
 
     /** The compaction of two uploads that cover the same streams into one object of its own for each stream. */
@@ -118,7 +118,7 @@ final class ScaleUploads {
     CompletableFuture<Void> compact(SegmentReplacement compaction, Upload first, Upload second) {
         return controller
                 .replaceSegments(compaction)
-                .thenApply(refused -> all(first, refused))
+                .thenApply(rejected -> all(first, rejected))
                 .thenCompose(done -> controller.forgetObjects(List.of(first.objectId(), second.objectId())));
     }
 
@@ -133,10 +133,10 @@ final class ScaleUploads {
         return upload(first.brokerId(), chosen);
     }
 
-    private static Upload all(Upload upload, Set<Long> refused) {
-        if (!refused.isEmpty()) {
+    private static Upload all(Upload upload, Set<Long> rejected) {
+        if (!rejected.isEmpty()) {
             throw new IllegalStateException(
-                    "The quorum refused " + refused.size() + " streams of object " + upload.objectId());
+                    "The quorum refused " + rejected.size() + " streams of object " + upload.objectId());
         }
         return upload;
     }

@@ -79,7 +79,7 @@ final class Alarms {
     private void disconnect(Member broker) {
         for (NodeRun other : world.runs()) {
             if (other.id() != broker.id() && other.node().isVoter()) {
-                world.network.answer(
+                world.network.respond(
                         broker.id(),
                         other,
                         "connection closed",

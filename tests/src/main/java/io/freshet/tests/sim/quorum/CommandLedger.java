@@ -11,7 +11,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** What commanders were told, and must find. */
+/** The results that were returned to the senders of commands, which the state must reflect. */
 final class CommandLedger {
     private final QuorumLedger ledger;
     private final TreeMap<String, Topic> topics = new TreeMap<>();
@@ -26,7 +26,7 @@ final class CommandLedger {
     /** The fate of a name that one commander alone asked for, once. */
     private static final class Topic {
         private @Nullable Uuid id;
-        private boolean isCertainlyNotMade;
+        private boolean isCertainlyNotCreated;
         private boolean isDeletionAsked;
         private boolean isDeleted;
     }
@@ -35,12 +35,12 @@ final class CommandLedger {
         return acknowledged;
     }
 
-    void asked(String topic) {
+    void requested(String topic) {
         topics.put(topic, new Topic());
     }
 
-    /** The answer to the one command that asked for the topic. */
-    void answered(String name, short errorCode, Uuid id) {
+    /** Records the response to the only command that creates the topic. */
+    void onResponse(String name, short errorCode, Uuid id) {
         acknowledged++;
         Topic topic = topics.get(name);
         Errors error = Errors.forCode(errorCode);
@@ -50,18 +50,18 @@ final class CommandLedger {
             ledger.check(
                     error != Errors.TOPIC_ALREADY_EXISTS,
                     () -> "Topic " + name + " was asked for once, and is said to exist already");
-            topic.isCertainlyNotMade = true;
+            topic.isCertainlyNotCreated = true;
         }
     }
 
     void failed(String name, Throwable error) {
         Topic topic = topics.get(name);
         if (topic != null && FreshetException.of(error).kind() == ErrorKind.UNAVAILABLE) {
-            topic.isCertainlyNotMade = true;
+            topic.isCertainlyNotCreated = true;
         }
     }
 
-    /** False if somebody has asked before. */
+    /** Returns false if the deletion was already requested. */
     boolean deletionAsked(String name) {
         Topic topic = topics.get(name);
         if (topic == null || topic.isDeletionAsked) {
@@ -71,7 +71,7 @@ final class CommandLedger {
         return true;
     }
 
-    /** The answer to the one command that deletes the topic. */
+    /** Records the response to the only command that deletes the topic. */
     void deleted(String name, Errors error) {
         acknowledged++;
         Topic topic = topics.get(name);
@@ -104,7 +104,7 @@ final class CommandLedger {
     void audit(MetadataImage image) {
         topics.forEach((name, topic) -> {
             TopicImage found = image.topics().getTopic(name);
-            if (topic.isDeleted || topic.isCertainlyNotMade) {
+            if (topic.isDeleted || topic.isCertainlyNotCreated) {
                 ledger.check(
                         found == null,
                         () -> "Topic " + name + " exists, but its "

@@ -84,7 +84,9 @@ public final class Course {
         }
     }
 
-    /** A network that loses messages may keep Raft from agreeing for longer than any limit; then it is mended until all serve. */
+    /**
+     * Message loss can prevent Raft from reaching agreement indefinitely. In that case the network is repaired until all nodes are serving.
+     */
     private void found() {
         world.nodes.forEach(SimNode::start);
         long lossyEndMs = world.time.nowMs() + FOUND_LIMIT_MS;

@@ -22,7 +22,7 @@ final class EvenLoads {
 
     private final QuorumWorld world;
     private boolean isLimited;
-    private boolean isAsking;
+    private boolean isRequestInFlight;
     private long beganNanos;
     private Map<Integer, Integer> leaders = Map.of();
     private @Nullable BalanceDescription last;
@@ -31,7 +31,7 @@ final class EvenLoads {
         this.world = world;
     }
 
-    /** Sets the limits; nothing else may be wished for any more. */
+    /** Sets the limits. No other reassignments may be requested afterwards. */
     void begin() {
         world.counts.add("loads become even");
         beganNanos = world.time.nowNanos();
@@ -44,9 +44,9 @@ final class EvenLoads {
         run.quorum()
                 .controller()
                 .incrementalAlterConfigs(Map.of(cluster, changes), false)
-                .thenAccept(answer -> {
-                    boolean isLeaving = run.quorum().manifests().wishes().stream()
-                            .anyMatch(wish -> wish.topicId().equals(idOf(run)));
+                .thenAccept(response -> {
+                    boolean isLeaving = run.quorum().manifests().pendingReassignments().stream()
+                            .anyMatch(reassignment -> reassignment.topicId().equals(idOf(run)));
                     isLimited = !isLeaving && leaders.equals(leaders());
                 });
     }
@@ -67,17 +67,17 @@ final class EvenLoads {
 
     /** Whether nothing moves, nor should. */
     boolean isDone() {
-        if (!isAsking) {
-            isAsking = true;
+        if (!isRequestInFlight) {
+            isRequestInFlight = true;
             world.runs().get(0).quorum().controller().describeBalance().whenComplete((found, error) -> {
-                isAsking = false;
+                isRequestInFlight = false;
                 last = error == null ? found : null;
             });
         }
         BalanceDescription now = last;
         return now != null
                 && now.moves().isEmpty()
-                && now.underWay().stream().allMatch(move -> isGone(now, move.toBrokerId()))
+                && now.inProgress().stream().allMatch(move -> isGone(now, move.toBrokerId()))
                 && now.restingPartitions() == 0
                 && now.brokers().stream()
                                 .filter(broker -> broker.whyNot().isEmpty()
@@ -86,7 +86,7 @@ final class EvenLoads {
                         == world.brokers().size();
     }
 
-    /** What an operator wished onto a broker waits until it is back. */
+    /** An operator's reassignment to a broker stays pending until the broker returns. */
     private static boolean isGone(BalanceDescription now, int brokerId) {
         return now.brokers().stream()
                 .noneMatch(broker -> broker.id() == brokerId && !broker.whyNot().contains("not in service"));
@@ -103,9 +103,9 @@ final class EvenLoads {
                 leaders.equals(leaders()),
                 () -> "Partitions of " + STAYS + " have moved though balancing excludes them: " + leaders + ", now "
                         + leaders());
-        List<Long> wishes = ledger.wishedSince(beganNanos + MINUTE_NANOS);
-        for (int i = MOVES_PER_MINUTE; i < wishes.size(); i++) {
-            long took = wishes.get(i) - wishes.get(i - MOVES_PER_MINUTE);
+        List<Long> pendingReassignments = ledger.requestedSince(beganNanos + MINUTE_NANOS);
+        for (int i = MOVES_PER_MINUTE; i < pendingReassignments.size(); i++) {
+            long took = pendingReassignments.get(i) - pendingReassignments.get(i - MOVES_PER_MINUTE);
             ledger.check(
                     took > MINUTE_NANOS * 9 / 10,
                     () -> MOVES_PER_MINUTE + " moves a minute are allowed, one more began within " + took / 1_000_000

@@ -27,7 +27,7 @@ public final class LeaseLedger {
 
     private record Registration(int brokerId, long brokerEpoch) {}
 
-    /** A heartbeat that was sent at {@code sentNanos}, true time, was answered: the broker may act for a while. */
+    /** Records the response to a heartbeat sent at {@code sentNanos}, in true time, which grants the broker a lease. */
     void leased(int brokerId, long brokerEpoch, long sentNanos) {
         Registration registration = new Registration(brokerId, brokerEpoch);
         leases.merge(registration, sentNanos, Math::max);

@@ -14,7 +14,7 @@ import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
-import io.freshet.metadata.ClusterController.HeartbeatAnswer;
+import io.freshet.metadata.ClusterController.HeartbeatResponse;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.QuorumNode;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * around what the run has for storage.
  */
 public final class Member {
-    private static final long ANSWER_MS = 1_000;
+    private static final long RESPONSE_MS = 1_000;
 
     private final QuorumWorld world;
     private final NodeRun run;
@@ -88,7 +88,7 @@ public final class Member {
         return Objects.requireNonNull(membership);
     }
 
-    /** Is told of partitions that come and go. */
+    /** Notified when partitions move to or from this broker. */
     public MovingPartitions moving() {
         return moving;
     }
@@ -132,7 +132,7 @@ public final class Member {
         try {
             lanes = storage.lanes();
         } catch (FreshetException e) {
-            world.time.say(process, () -> "cannot register: " + e);
+            world.time.trace(process, () -> "cannot register: " + e);
             process.after(random.between(100, 800), "register", this::start);
             return;
         }
@@ -155,7 +155,7 @@ public final class Member {
         brokerEpoch = registered.brokerEpoch();
         world.time.note(process, "is registered as broker epoch", brokerEpoch, 0);
         Membership mine = new Membership(
-                new MembershipConfig(id, QuorumWorld.HEARTBEAT_MS, ANSWER_MS),
+                new MembershipConfig(id, QuorumWorld.HEARTBEAT_MS, RESPONSE_MS),
                 this::heartbeat,
                 () -> quorum.state().appliedOffset(),
                 process,
@@ -167,17 +167,17 @@ public final class Member {
         quorum.awaitOffset(registered.offset()).thenRun(this::openStorage);
     }
 
-    private CompletableFuture<HeartbeatAnswer> heartbeat(BrokerHeartbeat heartbeat) {
+    private CompletableFuture<HeartbeatResponse> heartbeat(BrokerHeartbeat heartbeat) {
         long sentNanos = world.time.nowNanos();
-        return controller().heartbeat(heartbeat).thenApply(answer -> {
-            if (!answer.isFenced() && !answer.isOver()) {
-                world.time.say(
+        return controller().heartbeat(heartbeat).thenApply(response -> {
+            if (!response.isFenced() && !response.isOver()) {
+                world.time.trace(
                         process,
                         () -> "has its lease from " + sentNanos / 1_000_000 + " ms on; leader is " + quorum.leaderNode()
                                 + ", leads: " + run.leads());
                 ledger().leases().leased(id, heartbeat.brokerEpoch(), sentNanos);
             }
-            return answer;
+            return response;
         });
     }
 
@@ -188,17 +188,17 @@ public final class Member {
         storage.open().whenComplete((opened, error) -> {
             if (error == null) {
                 join();
-            } else if (mustRegisterAnew(FreshetException.of(error).kind())) {
+            } else if (mustReregister(FreshetException.of(error).kind())) {
                 end("its WAL cannot be opened: " + error.getMessage());
             } else {
-                world.time.say(process, () -> "cannot open its storage: " + error);
+                world.time.trace(process, () -> "cannot open its storage: " + error);
                 process.after(random.between(100, 800), "open WAL", this::openStorage);
             }
         });
     }
 
     /** One lane that fails is enough, and the S3 WAL of a registration is opened once. */
-    private static boolean mustRegisterAnew(ErrorKind kind) {
+    private static boolean mustReregister(ErrorKind kind) {
         return kind == ErrorKind.FENCED || kind == ErrorKind.INVALID;
     }
 
@@ -209,8 +209,8 @@ public final class Member {
         isJoined = true;
         HandOvers mine = new HandOvers(new HandOverParts(
                 ownership(),
-                manifests()::wishes,
-                manifests()::wishesVersion,
+                manifests()::pendingReassignments,
+                manifests()::reassignmentsVersion,
                 quorum::image,
                 storage::partition,
                 storage::upload,
@@ -233,7 +233,7 @@ public final class Member {
         }
     }
 
-    /** Tells the cluster that it wants to stop; completes when it may. */
+    /** Requests a controlled shutdown, and completes when the broker may stop. */
     CompletableFuture<Void> leave() {
         Membership present = membership;
         return present == null ? CompletableFuture.completedFuture(null) : present.leave();
@@ -245,13 +245,13 @@ public final class Member {
         }
     }
 
-    /** This registration is over; the process registers anew. */
+    /** Ends this registration. The process then re-registers. */
     public void end(String why) {
         if (isOver) {
             return;
         }
         world.counts.add("registration ends");
-        world.time.say(process, () -> "its registration ends: " + why);
+        world.time.trace(process, () -> "its registration ends: " + why);
         isOver = true;
         storage.end();
         Membership present = membership;

@@ -4,14 +4,14 @@ package io.freshet.tests.sim.quorum;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.QuorumNode.QuorumParts;
-import io.freshet.metadata.control.Inputs;
+import io.freshet.metadata.control.CommandInputs;
 import io.freshet.metadata.follow.ManifestFollower;
 import io.freshet.metadata.log.BrokerOnlyChannel;
 import io.freshet.metadata.log.RaftLogSettings;
 import io.freshet.metadata.log.RaftMetadataLog;
 import io.freshet.metadata.mirror.CommitPath;
 import io.freshet.metadata.remote.CommandRouting;
-import io.freshet.metadata.state.Holdings;
+import io.freshet.metadata.state.ManifestCoverage;
 import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.SimRandom;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -41,7 +41,7 @@ public final class NodeRun {
     private final SimProcess process;
     private final SimRandom random;
     private final SimThreads threads;
-    private final SimGround ground;
+    private final SimRaftEnvironment environment;
     private final QuorumNode quorum;
     private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
     private @Nullable Member broker;
@@ -53,7 +53,8 @@ public final class NodeRun {
         this.random = world.random.fork();
         process.setClockRate(1 + world.swarm.clockDrift * (2 * random.nextDouble() - 1));
         this.threads = new SimThreads(process, random.fork());
-        this.ground = new SimGround(process, random.fork(), node.disk(), world.swarm.cleaning, this::noteLeading);
+        this.environment =
+                new SimRaftEnvironment(process, random.fork(), node.disk(), world.swarm.cleaning, this::noteLeading);
         RaftLogSettings settings = new RaftLogSettings(
                 Path.of("simulated"),
                 QuorumWorld.CLUSTER_ID,
@@ -66,10 +67,10 @@ public final class NodeRun {
                 world.voterAddresses,
                 Map.of());
         NetworkChannel channel = new SimRaftChannel(world, this, REQUEST_TIMEOUT_MS);
-        Holdings holdings = node.tables().holdings();
+        ManifestCoverage coverage = node.tables().coverage();
         RaftMetadataLog log = new RaftMetadataLog(
-                settings, process, holdings == null ? channel : new BrokerOnlyChannel(channel), ground);
-        Inputs inputs = new Inputs(
+                settings, process, coverage == null ? channel : new BrokerOnlyChannel(channel), environment);
+        CommandInputs inputs = new CommandInputs(
                 process,
                 random.fork(),
                 1,
@@ -91,9 +92,9 @@ public final class NodeRun {
                 host -> CommitPath.DIRECT,
                 Optional.of(new CommandRouting(
                         new SimCommandChannel(world, this), process, process, random.fork(), meters)),
-                holdings == null ? Optional.empty() : Optional.of(FOLLOWING)));
-        if (holdings != null) { // as when the tables are opened
-            holdings.release(quorum.manifests().streamIds(-1, Integer.MAX_VALUE));
+                coverage == null ? Optional.empty() : Optional.of(FOLLOWING)));
+        if (coverage != null) { // as when the tables are opened
+            coverage.release(quorum.manifests().streamIds(-1, Integer.MAX_VALUE));
         }
         if (world.hasBrokerOnlyNodes) {
             quorum.limitAnnouncements(ANNOUNCED_ENDS_PER_SECOND);
@@ -134,13 +135,14 @@ public final class NodeRun {
     }
 
     public boolean leads() {
-        LeaderAndEpoch leader = ground.client().leaderAndEpoch();
+        LeaderAndEpoch leader = environment.client().leaderAndEpoch();
         return leader.isLeader(id());
     }
 
     /** Whether the voter set that this node knows has that one. */
     boolean knowsVoter(int nodeId) {
-        return ground.client()
+        return environment
+                .client()
                 .voterNode(nodeId, new ListenerName(RaftLogSettings.CONTROLLER_LISTENER))
                 .isPresent();
     }
@@ -174,7 +176,7 @@ public final class NodeRun {
         });
     }
 
-    /** The process ends by itself, and is started again. */
+    /** The process exits voluntarily and is restarted. */
     public void restart() {
         process.after(0, "end", () -> {
             if (node.run() == this) {
@@ -190,17 +192,17 @@ public final class NodeRun {
         process.resume();
     }
 
-    /** Tells the ledger if this node believes that it leads. */
+    /** Notifies the ledger if this node considers itself the leader. */
     public void noteLeading() {
-        LeaderAndEpoch leader = ground.client().leaderAndEpoch();
+        LeaderAndEpoch leader = environment.client().leaderAndEpoch();
         if (leader.isLeader(id())) {
             world.ledger.leads(this, leader.epoch());
         }
     }
 
-    /** Asks Raft to give up its office, if it has one, and ends when that is done, or after a while. */
+    /** Asks Raft to resign if it is the leader, and exits when it has done so or after a timeout. */
     public void stopCleanly(Runnable then) {
-        ground.client().shutdown(1_000);
+        environment.client().shutdown(1_000);
         process.after(random.between(50, 1_200), "stop", then);
     }
 

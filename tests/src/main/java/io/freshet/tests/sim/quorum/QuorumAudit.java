@@ -9,7 +9,7 @@ import io.freshet.metadata.Manifests;
 import io.freshet.metadata.SnapshotRecords;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.state.ClusterState.FrozenState;
-import io.freshet.metadata.state.Holdings;
+import io.freshet.metadata.state.ManifestCoverage;
 import io.freshet.metadata.state.ObjectTotals;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -128,7 +128,8 @@ final class QuorumAudit {
         }
         Manifests whole = voter.quorum().manifests();
         Manifests part = broker.quorum().manifests();
-        Holdings holdings = Objects.requireNonNull(broker.quorum().state().holdings());
+        ManifestCoverage coverage =
+                Objects.requireNonNull(broker.quorum().state().coverage());
         for (long streamId : whole.streamIds(-1, ALL)) {
             StreamState exact = whole.stream(streamId).orElse(null);
             StreamState known = part.stream(streamId).orElse(null);
@@ -137,7 +138,7 @@ final class QuorumAudit {
                 isRight = exact == null && known == null;
             } else if (exact.ownerId() == broker.id()) {
                 isRight = known.equals(exact)
-                        && (!holdings.isKept(streamId)
+                        && (!coverage.isKept(streamId)
                                 || (part.segments(streamId, 0, ALL).equals(whole.segments(streamId, 0, ALL))
                                         && part.summary(streamId).sizeBytes()
                                                 == whole.summary(streamId).sizeBytes()));
@@ -170,7 +171,7 @@ final class QuorumAudit {
         digest.update(bytes.flip());
     }
 
-    /** Every command that anybody was told to be done is in the state of a node that has applied all. */
+    /** Checks that every acknowledged command is in the state of a node that has applied the whole log. */
     void commandsAreKept(NodeRun run) {
         ledger.commands().audit(run.quorum().image());
     }

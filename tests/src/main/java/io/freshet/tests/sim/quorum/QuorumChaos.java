@@ -30,7 +30,7 @@ final class QuorumChaos {
     void end() {
         isOver = true;
         world.voterChanges.end();
-        world.time.say(world.process, () -> "is healed: nothing fails any more");
+        world.time.trace(world.process, () -> "is healed: nothing fails any more");
         world.swarm.heal();
         world.network.openAll();
         List<SimNode> brokers = world.nodes.stream().filter(SimNode::isBroker).toList();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Those who send commands through any node. */
 final class QuorumClients {
-    private static final int MOST_TOPICS = 8;
+    private static final int MAX_TOPICS = 8;
 
     private final QuorumWorld world;
     private final SimRandom random;
@@ -64,7 +64,7 @@ final class QuorumClients {
         ClusterController controller = run.quorum().controller();
         Member broker = run.broker();
         int which = random.below(10);
-        if (which < 2 && topics < MOST_TOPICS) {
+        if (which < 2 && topics < MAX_TOPICS) {
             createTopic(run, 1 + random.below(4));
         } else if (which == 2 && broker != null && broker.brokerEpoch() >= 0) {
             controller
@@ -92,15 +92,15 @@ final class QuorumClients {
                                 .setNumPartitions(partitions)
                                 .setReplicationFactor((short) 1))
                         .iterator()));
-        world.ledger.commands().asked(name);
+        world.ledger.commands().requested(name);
         world.time.note(run.process(), "asks for a topic", topics, partitions);
-        run.quorum().controller().createTopics(request, Set.of()).whenComplete((answer, error) -> {
+        run.quorum().controller().createTopics(request, Set.of()).whenComplete((response, error) -> {
             if (error != null) {
                 world.ledger.commands().failed(name, error);
             } else {
-                answer.topics()
+                response.topics()
                         .forEach(topic ->
-                                world.ledger.commands().answered(topic.name(), topic.errorCode(), topic.topicId()));
+                                world.ledger.commands().onResponse(topic.name(), topic.errorCode(), topic.topicId()));
             }
         });
     }
@@ -114,8 +114,8 @@ final class QuorumClients {
                 return;
             }
             Uuid id = topic.id();
-            run.quorum().controller().deleteTopics(List.of(id)).thenAccept(answer -> {
-                var error = answer.get(id);
+            run.quorum().controller().deleteTopics(List.of(id)).thenAccept(response -> {
+                var error = response.get(id);
                 if (error != null) {
                     world.ledger.commands().deleted(topic.name(), error.error());
                 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.quorum;
 
-import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.record.MemberRecord;
 import io.freshet.metadata.record.MetadataLogSerde;
-import io.freshet.metadata.record.MoveWishRecord;
 import io.freshet.metadata.record.OmittedRecord;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import org.apache.kafka.raft.Batch;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** What every node has said of the log, and must not contradict. */
+/** Records what each node has reported about the log, to detect contradictions. */
 public final class QuorumLedger {
     private static final MetadataLogSerde SERDE = new MetadataLogSerde();
 
@@ -41,7 +41,7 @@ public final class QuorumLedger {
     private final TreeMap<Long, Committed> committed = new TreeMap<>();
     private final Map<Owned, String> owners = new HashMap<>();
     private final Map<PartitionEpoch, Integer> partitionLeaders = new HashMap<>();
-    private final List<Long> wishedAtNanos = new ArrayList<>();
+    private final List<Long> requestedAtNanos = new ArrayList<>();
     private final Set<Uuid> registered = new HashSet<>();
     private Consumer<Batch<ApiMessageAndVersion>> onCommitted = batch -> {};
     private @Nullable String violation;
@@ -77,7 +77,7 @@ public final class QuorumLedger {
     public void violated(String what) {
         if (violation == null) {
             violation = what;
-            world.time.say(world.process, () -> "VIOLATION: " + what);
+            world.time.trace(world.process, () -> "VIOLATION: " + what);
         }
     }
 
@@ -108,7 +108,7 @@ public final class QuorumLedger {
         return committed.isEmpty() ? -1 : committed.lastEntry().getValue().lastOffset;
     }
 
-    /** A node has been told that a batch is committed. */
+    /** Records that a node was notified of a committed batch. */
     public void committed(NodeRun run, Batch<ApiMessageAndVersion> batch) {
         Committed now = new Committed(batch.lastOffset(), batch.epoch(), digest(batch));
         if (batch.records().stream().anyMatch(entry -> entry.message() instanceof OmittedRecord)) {
@@ -134,16 +134,16 @@ public final class QuorumLedger {
                 () -> "Batch " + batch.baseOffset() + " overlaps with the one committed at " + lower);
         world.time.note(run.process(), "commits", batch.baseOffset(), now.digest);
         onCommitted.accept(batch);
-        world.time.say(run.process(), () -> "commits " + batch);
+        world.time.trace(run.process(), () -> "commits " + batch);
         for (ApiMessageAndVersion entry : batch.records()) {
             if (entry.message() instanceof RegisterBrokerRecord broker) {
                 check(
                         registered.add(broker.incarnationId()),
                         () -> "Process " + broker.incarnationId() + " of broker " + broker.brokerId()
                                 + " was registered twice");
-            } else if (entry.message() instanceof MoveWishRecord wish
-                    && wish.wish().targetBrokerId() != MoveWish.NONE) {
-                wishedAtNanos.add(world.time.nowNanos());
+            } else if (entry.message() instanceof PendingReassignmentRecord reassignment
+                    && reassignment.reassignment().targetBrokerId() != PendingReassignment.NONE) {
+                requestedAtNanos.add(world.time.nowNanos());
             } else if (entry.message() instanceof MemberRecord member
                     && member.member().isLapsed()) {
                 leases.lapsed(member.member(), leaders.getOrDefault(batch.epoch(), -1));
@@ -154,9 +154,9 @@ public final class QuorumLedger {
         }
     }
 
-    /** When moves were wished for, from {@code sinceNanos} on. */
-    public List<Long> wishedSince(long sinceNanos) {
-        return wishedAtNanos.stream().filter(at -> at >= sinceNanos).toList();
+    /** The times at which reassignments were requested, starting at {@code sinceNanos}. */
+    public List<Long> requestedSince(long sinceNanos) {
+        return requestedAtNanos.stream().filter(at -> at >= sinceNanos).toList();
     }
 
     private static long digest(Batch<ApiMessageAndVersion> batch) {
@@ -199,7 +199,7 @@ public final class QuorumLedger {
                 () -> which + " is led by " + before + ", and by " + now.leader + " for node " + run.id());
     }
 
-    /** A registration of a broker, {@code owner}, has opened a stream: nobody else does so under this leader epoch. */
+    /** Records that the broker registration {@code owner} opened a stream. No other owner may open it in this leader epoch. */
     public void opened(long streamId, int leaderEpoch, String owner) {
         String before = owners.putIfAbsent(new Owned(streamId, leaderEpoch), owner);
         check(
@@ -208,9 +208,9 @@ public final class QuorumLedger {
                         + ", under which " + before + " had it");
     }
 
-    /** Raft, or the state machine, has given up. */
+    /** Records a fatal fault in Raft or the state machine. */
     public void failed(NodeRun run, Throwable fault) {
-        world.time.say(run.process(), () -> {
+        world.time.trace(run.process(), () -> {
             java.io.StringWriter stack = new java.io.StringWriter();
             fault.printStackTrace(new java.io.PrintWriter(stack));
             return "fails: " + stack;

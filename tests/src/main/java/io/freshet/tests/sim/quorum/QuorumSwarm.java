@@ -45,8 +45,8 @@ public final class QuorumSwarm {
         snapshotAfterBytes = random.chance(0.7) ? random.between(2_000, 30_000) : 20L << 20;
     }
 
-    private static double some(SimRandom random, double probability, double most) {
-        double amount = random.nextDouble() * most;
+    private static double some(SimRandom random, double probability, double max) {
+        double amount = random.nextDouble() * max;
         return random.chance(probability) ? amount : 0;
     }
 

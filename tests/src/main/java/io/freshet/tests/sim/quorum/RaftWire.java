@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Raft's requests and answers as the bytes they are on a wire, so that nothing is shared between nodes. */
+/** Serializes Raft requests and responses to their wire format, so that nodes share no objects. */
 final class RaftWire {
     private RaftWire() {}
 
@@ -43,12 +43,12 @@ final class RaftWire {
         return new Request(body, header);
     }
 
-    static byte[] answer(Request request, ApiMessage answer) {
+    static byte[] response(Request request, ApiMessage response) {
         RequestHeader header = request.header;
-        return write(SendBuilder.buildResponseSend(header.toResponseHeader(), answer, header.apiVersion()));
+        return write(SendBuilder.buildResponseSend(header.toResponseHeader(), response, header.apiVersion()));
     }
 
-    static ApiMessage parseAnswer(ApiKeys key, byte[] bytes) {
+    static ApiMessage parseResponse(ApiKeys key, byte[] bytes) {
         ByteBuffer wire = ByteBuffer.wrap(bytes);
         wire.getInt();
         ResponseHeader.parse(wire, key.responseHeaderVersion(key.latestVersion()));

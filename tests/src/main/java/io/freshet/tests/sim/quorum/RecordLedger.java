@@ -52,7 +52,7 @@ final class RecordLedger {
                                 + value));
     }
 
-    /** A client was told that its record is durable at {@code offset}. */
+    /** Records that a client's record was acknowledged as durable at {@code offset}. */
     void acknowledged(ThinPartition partition, long offset, long value) {
         count++;
         ledger.leases().acknowledges(partition.brokerId(), partition.brokerEpoch(), partition);

@@ -36,7 +36,7 @@ final class SharedWals {
         return true;
     }
 
-    /** Ends a WAL, if it has not ended, and tells where. */
+    /** Seals a WAL if it is still open, and returns its end. */
     WalSeal fence(int brokerId, long brokerEpoch) {
         Wal wal = wal(brokerId, brokerEpoch);
         wal.isFenced = true;

@@ -20,13 +20,13 @@ final class SimCommandChannel implements CommandChannel {
 
     @Override
     public CompletableFuture<ByteBuffer> send(Node to, ByteBuffer command, long timeoutMs) {
-        CompletableFuture<ByteBuffer> answered = new CompletableFuture<>();
+        CompletableFuture<ByteBuffer> responded = new CompletableFuture<>();
         var timer = from.process().schedule(timeoutMs, () -> {
             world.counts.add("command is not answered in time");
-            answered.completeExceptionally(new FreshetException(
+            responded.completeExceptionally(new FreshetException(
                     ErrorKind.INDETERMINATE, "No answer from node " + to.id() + " within " + timeoutMs + " ms"));
         });
-        answered.whenComplete((answer, error) -> timer.cancel());
+        responded.whenComplete((response, error) -> timer.cancel());
         byte[] bytes = new byte[command.remaining()];
         command.duplicate().get(bytes);
         int copies = world.sabotage.sendsCommandsTwice() ? 2 : 1;
@@ -36,18 +36,19 @@ final class SimCommandChannel implements CommandChannel {
                     from,
                     to.id(),
                     "command",
-                    receiver -> receive(receiver, bytes, answered),
-                    () -> answered.completeExceptionally(
+                    receiver -> receive(receiver, bytes, responded),
+                    () -> responded.completeExceptionally(
                             new FreshetException(ErrorKind.UNAVAILABLE, "Nobody listens at node " + to.id())));
         }
-        return answered;
+        return responded;
     }
 
-    private void receive(NodeRun receiver, byte[] bytes, CompletableFuture<ByteBuffer> answered) {
-        receiver.quorum().answerCommand(ByteBuffer.wrap(bytes)).thenAccept(answer -> {
-            byte[] back = new byte[answer.remaining()];
-            answer.duplicate().get(back);
-            world.network.answer(receiver.id(), from, "command answer", () -> answered.complete(ByteBuffer.wrap(back)));
+    private void receive(NodeRun receiver, byte[] bytes, CompletableFuture<ByteBuffer> responded) {
+        receiver.quorum().handleCommand(ByteBuffer.wrap(bytes)).thenAccept(response -> {
+            byte[] back = new byte[response.remaining()];
+            response.duplicate().get(back);
+            world.network.respond(
+                    receiver.id(), from, "command answer", () -> responded.complete(ByteBuffer.wrap(back)));
         });
     }
 

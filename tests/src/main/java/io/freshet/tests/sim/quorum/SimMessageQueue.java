@@ -16,7 +16,7 @@ final class SimMessageQueue implements RaftMessageQueue {
     private long lastTimeoutMs;
     private boolean tookMessage;
 
-    /** @param onWake is told that a wait would end */
+    /** @param onWake called when a blocked wait would return */
     SimMessageQueue(Runnable onWake) {
         this.onWake = onWake;
     }

@@ -69,37 +69,37 @@ public final class SimNetwork {
     }
 
     /**
-     * A request for node {@code to}.
+     * Sends a request to node {@code to}.
      *
-     * @param deliver is given the process that runs there when it arrives
-     * @param refused is run at the sender if nobody listens there
+     * @param deliver called with the process that is running on that node when the request arrives
+     * @param rejected runs at the sender if the node is not listening
      */
-    void request(NodeRun from, int to, String what, Consumer<NodeRun> deliver, Runnable refused) {
+    void request(NodeRun from, int to, String what, Consumer<NodeRun> deliver, Runnable rejected) {
         QuorumSwarm swarm = world.swarm;
         if (chance(from.id(), to).chance(swarm.now(swarm.messageIsDoubled))) {
             world.counts.add("request arrives twice");
             requestOnce(from, to, what, deliver, () -> {});
         }
-        requestOnce(from, to, what, deliver, refused);
+        requestOnce(from, to, what, deliver, rejected);
     }
 
     /** The same for what is never carried twice. */
-    public void requestOnce(NodeRun from, int to, String what, Consumer<NodeRun> deliver, Runnable refused) {
+    public void requestOnce(NodeRun from, int to, String what, Consumer<NodeRun> deliver, Runnable rejected) {
         if (isLost(from.id(), to)) {
             return;
         }
         world.time.schedule(world.process, delayNanos(chance(from.id(), to)), what, () -> {
             NodeRun receiver = world.nodes.get(to).run();
             if (receiver == null) {
-                answer(to, from, "refused", refused);
+                respond(to, from, "refused", rejected);
             } else {
                 world.time.schedule(receiver.process(), 0, what, () -> deliver.accept(receiver));
             }
         });
     }
 
-    /** An answer on its way back to a process, if that still lives. */
-    public void answer(int from, NodeRun to, String what, Runnable deliver) {
+    /** Delivers a response to a process if it is still alive. */
+    public void respond(int from, NodeRun to, String what, Runnable deliver) {
         if (!isLost(from, to.id())) {
             world.time.schedule(to.process(), delayNanos(chance(from, to.id())), what, deliver);
         }

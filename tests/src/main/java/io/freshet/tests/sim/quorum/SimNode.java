@@ -122,7 +122,7 @@ public final class SimNode {
         }
     }
 
-    /** The process ends by itself, with everything on the disk. */
+    /** The process exits voluntarily, with all data on disk. */
     public void stop() {
         NodeRun running = run;
         if (running != null) {

@@ -15,7 +15,7 @@ import org.apache.kafka.raft.RaftResponse;
 import org.apache.kafka.raft.RaftUtil;
 import org.apache.kafka.server.common.KRaftVersion;
 
-/** Raft's way from one process to the other nodes, which answers by itself, with an error, when no answer comes. */
+/** The Raft channel from one process to the other nodes. It generates an error response if none arrives. */
 final class SimRaftChannel implements NetworkChannel {
     static final int FIRST_PORT = 10_000;
 
@@ -38,32 +38,33 @@ final class SimRaftChannel implements NetworkChannel {
     @Override
     public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
         ApiKeys key = ApiKeys.forId(request.data().apiKey());
-        CompletableFuture<ApiMessage> answered = new CompletableFuture<>();
-        Runnable unreachable = () -> answered.complete(RaftUtil.errorResponse(key, Errors.BROKER_NOT_AVAILABLE));
+        CompletableFuture<ApiMessage> responded = new CompletableFuture<>();
+        Runnable unreachable = () -> responded.complete(RaftUtil.errorResponse(key, Errors.BROKER_NOT_AVAILABLE));
         var timer = world.time.schedule(from.process(), timeoutMs * 1_000_000, "no answer", unreachable);
-        answered.whenComplete((answer, error) -> timer.cancel());
+        responded.whenComplete((response, error) -> timer.cancel());
         byte[] bytes = RaftWire.request(request.data(), request.correlationId());
         int to = request.destination().port() - FIRST_PORT;
-        world.network.request(from, to, key.name, receiver -> receive(receiver, key, bytes, answered), unreachable);
-        return answered.thenApply(
+        world.network.request(from, to, key.name, receiver -> receive(receiver, key, bytes, responded), unreachable);
+        return responded.thenApply(
                 data -> new RaftResponse.Inbound(request.correlationId(), data, request.destination()));
     }
 
-    private void receive(NodeRun receiver, ApiKeys key, byte[] bytes, CompletableFuture<ApiMessage> answered) {
+    private void receive(NodeRun receiver, ApiKeys key, byte[] bytes, CompletableFuture<ApiMessage> responded) {
         RaftWire.Request request = RaftWire.parseRequest(bytes);
-        answer(receiver, request).whenComplete((answer, error) -> {
+        handle(receiver, request).whenComplete((response, error) -> {
             if (error == null) {
-                byte[] back = RaftWire.answer(request, answer);
-                world.network.answer(
-                        receiver.id(), from, key.name, () -> answered.complete(RaftWire.parseAnswer(key, back)));
+                byte[] back = RaftWire.response(request, response);
+                world.network.respond(
+                        receiver.id(), from, key.name, () -> responded.complete(RaftWire.parseResponse(key, back)));
             }
         });
     }
 
-    /** A server's listener answers by itself what it knows; the rest is Raft's. */
-    private static CompletableFuture<ApiMessage> answer(NodeRun receiver, RaftWire.Request request) {
+    /** A server's listener handles some requests directly, and passes the rest to Raft. */
+    private static CompletableFuture<ApiMessage> handle(NodeRun receiver, RaftWire.Request request) {
         if (request.header().apiKey() != ApiKeys.API_VERSIONS) {
-            return receiver.quorum().answerPeer(request.body(), request.header().apiVersion());
+            return receiver.quorum()
+                    .handlePeerRequest(request.body(), request.header().apiVersion());
         }
         ApiVersionsResponseData.SupportedFeatureKeyCollection features =
                 new ApiVersionsResponseData.SupportedFeatureKeyCollection();

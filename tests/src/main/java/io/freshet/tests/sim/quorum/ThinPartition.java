@@ -21,7 +21,7 @@ final class ThinPartition implements MovablePartition {
     /** What is in no object yet. */
     private final TreeMap<Long, Long> tail;
 
-    private Intake intake = Intake.OPEN;
+    private Intake appendState = Intake.OPEN;
     private long committedEnd;
     private long durableEnd;
     private long end;
@@ -76,15 +76,17 @@ final class ThinPartition implements MovablePartition {
     }
 
     boolean isClosed() {
-        return intake == Intake.CLOSED;
+        return appendState == Intake.CLOSED;
     }
 
     boolean takesAppends() {
-        return intake == Intake.OPEN && storage.member().mayServe();
+        return appendState == Intake.OPEN && storage.member().mayServe();
     }
 
-    /** Appends {@code value}; {@code answer} is told whether it is durable, or nothing. False if it was not taken. */
-    boolean append(long value, Consumer<Boolean> answer) {
+    /**
+     * Appends {@code value}, or returns false if it is rejected. {@code response} receives whether it is durable, but may never be called.
+     */
+    boolean append(long value, Consumer<Boolean> response) {
         if (!takesAppends()) {
             return false;
         }
@@ -92,11 +94,12 @@ final class ThinPartition implements MovablePartition {
         tail.put(offset, value);
         storage.wal().append(new SharedWals.Entry(streamId, offset, value), () -> {
             durableEnd = Math.max(durableEnd, offset + 1);
-            boolean isAcknowledged = intake != Intake.CLOSED && storage.member().mayServe();
+            boolean isAcknowledged =
+                    appendState != Intake.CLOSED && storage.member().mayServe();
             if (isAcknowledged) {
                 storage.member().ledger().records().acknowledged(this, offset, value);
             }
-            answer.accept(isAcknowledged);
+            response.accept(isAcknowledged);
         });
         return true;
     }
@@ -116,31 +119,31 @@ final class ThinPartition implements MovablePartition {
     }
 
     void close() {
-        intake = Intake.CLOSED;
+        appendState = Intake.CLOSED;
     }
 
     @Override
     public boolean park() {
-        if (intake != Intake.OPEN) {
+        if (appendState != Intake.OPEN) {
             return false;
         }
-        intake = Intake.PARKED;
+        appendState = Intake.PARKED;
         return true;
     }
 
     @Override
-    public void refuseParked() {}
+    public void rejectParked() {}
 
     @Override
     public void unpark() {
-        if (intake == Intake.PARKED) {
-            intake = Intake.OPEN;
+        if (appendState == Intake.PARKED) {
+            appendState = Intake.OPEN;
         }
     }
 
     @Override
     public boolean isSettled() {
-        return intake != Intake.CLOSED && durableEnd == end && committedEnd == end;
+        return appendState != Intake.CLOSED && durableEnd == end && committedEnd == end;
     }
 
     @Override

@@ -68,7 +68,7 @@ final class ThinStorage implements MemberStorage {
     @Override
     public void start() {
         uploads.start();
-        new ThinUpkeep(world, this, process, random.fork()).start();
+        new ThinMaintenance(world, this, process, random.fork()).start();
         follow(member.run().quorum().image());
     }
 
@@ -99,7 +99,9 @@ final class ThinStorage implements MemberStorage {
         return uploads.upload();
     }
 
-    /** Opens what it owns, once nobody else can write what an earlier process of this broker wrote, and closes the rest. */
+    /**
+     * Opens the streams that it owns, once the data of this broker's earlier processes has no other possible writer, and closes the rest.
+     */
     private void follow(MetadataImage image) {
         if (member.isOver()) {
             return;

@@ -69,7 +69,7 @@ final class ThinUploads {
     }
 
     private void begin() {
-        tell();
+        report();
         if (isBusy || broker.isOver()) {
             return;
         }
@@ -81,7 +81,7 @@ final class ThinUploads {
         }
     }
 
-    private void tell() {
+    private void report() {
         for (Iterator<Wait> each = waiting.iterator(); each.hasNext(); ) {
             Wait wait = each.next();
             if (wait.isOver() || broker.isOver()) {
@@ -130,9 +130,9 @@ final class ThinUploads {
     }
 
     private void commit(Upload upload) {
-        broker.controller().commitObject(upload.commit).whenComplete((refused, error) -> {
+        broker.controller().commitObject(upload.commit).whenComplete((rejected, error) -> {
             if (error == null) {
-                committed(upload, refused);
+                committed(upload, rejected);
             } else if (FreshetException.of(error).kind() == ErrorKind.FENCED) {
                 broker.end("its commit is fenced");
             } else {
@@ -142,18 +142,18 @@ final class ThinUploads {
         });
     }
 
-    private void committed(Upload upload, Set<Long> refused) {
+    private void committed(Upload upload, Set<Long> rejected) {
         for (SegmentCommit segment : upload.commit.segments()) {
             long streamId = segment.segment().streamId();
             ThinPartition partition = upload.partitions.get(streamId);
-            if (refused.contains(streamId)) {
+            if (rejected.contains(streamId)) {
                 world.counts.add("segment is refused");
             } else if (partition != null) {
                 partition.committed(segment.segment().endOffset());
             }
         }
         isBusy = false;
-        tell();
+        report();
         if (!waiting.isEmpty()) {
             process.after(5, "upload more", this::begin);
         }

@@ -17,7 +17,7 @@ final class ThinWal {
     private List<Runnable> durables = new ArrayList<>();
     private boolean isWriting;
 
-    /** @param onFenced is told that others have ended this WAL */
+    /** @param onFenced called when another process has fenced this WAL */
     ThinWal(QuorumWorld world, NodeRun run, int brokerId, long brokerEpoch, Runnable onFenced) {
         this.world = world;
         this.run = run;
@@ -41,7 +41,7 @@ final class ThinWal {
         List<Runnable> waiting = durables;
         entries = new ArrayList<>();
         durables = new ArrayList<>();
-        // On its way it outlives the process.
+        // A write in flight outlives the process.
         world.process.after(random.between(1, 30), "slot arrives", () -> {
             boolean isWritten = world.wals.put(brokerId, brokerEpoch, slot);
             run.process().after(random.between(1, 10), "slot is answered", () -> written(isWritten, waiting));

@@ -43,7 +43,7 @@ final class ThinWorkload implements Workload {
         return new ArrayList<>(((ThinStorage) broker.storage()).partitions());
     }
 
-    /** Whoever believes to own a partition is asked, a process that others have replaced as well. */
+    /** Appends to any process that considers itself a partition's owner, even if it has been replaced. */
     private void appendTo(Member broker) {
         List<ThinPartition> partitions = partitions(broker);
         if (!partitions.isEmpty()) {
@@ -76,23 +76,23 @@ final class ThinWorkload implements Workload {
     /** Every partition takes a record, and everything becomes committed. */
     @Override
     public void settle(Course course) {
-        List<BooleanSupplier> answers = new ArrayList<>();
+        List<BooleanSupplier> responses = new ArrayList<>();
         for (Member broker : world.brokers()) {
             for (ThinPartition partition : partitions(broker)) {
-                CompletableFuture<Boolean> answer = new CompletableFuture<>();
+                CompletableFuture<Boolean> response = new CompletableFuture<>();
                 SimNode node = world.nodes.get(broker.id());
                 NodeRun run = node.run();
-                boolean isTaken = run != null && partition.append(-1, answer::complete);
-                // One that is just moving is another's in a moment; one that was told to stop before the healing may do
-                // so now.
+                boolean isTaken = run != null && partition.append(-1, response::complete);
+                // A moving partition is about to change owners, and a broker that was asked to stop before the faults
+                // were healed may do so now.
                 if (isTaken) {
-                    answers.add(() -> answer.isDone() || node.run() != run);
+                    responses.add(() -> response.isDone() || node.run() != run);
                 }
             }
         }
         course.runUntil(
                 Course.HEAL_LIMIT_MS,
-                () -> answers.stream().allMatch(BooleanSupplier::getAsBoolean),
+                () -> responses.stream().allMatch(BooleanSupplier::getAsBoolean),
                 () -> "appends are not answered although everything is healed");
     }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** A log in which unclean elections begin no new era: what they gave up looks like what a clean one leaves behind. */
+/** A log in which unclean elections do not start a new era, so the data that they discard looks like the remains of a clean election. */
 public final class TimelessLog extends WatchedLog {
-    /** The upper half of an era is for rebuilt metadata, under which nothing counts as given up. */
+    /** The upper half of an era is reserved for rebuilt metadata, under which nothing counts as discarded. */
     private static final int HALF_ERA = LeaderEras.next(0) / 2;
 
     public TimelessLog(MetadataLog real) {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class VoterChanges {
     private static final long SALT = 0x766f746572734c4cL;
     private static final long TICK_MS = 1_000;
-    private static final int LEAST_VOTERS = 2;
+    private static final int MIN_VOTERS = 2;
     private static final int TIMEOUT_MS = 5_000;
 
     private final QuorumWorld world;
@@ -67,9 +67,9 @@ final class VoterChanges {
                 able.stream().filter(node -> leader.knowsVoter(node.id())).toList();
         List<SimNode> others =
                 able.stream().filter(node -> !voters.contains(node)).toList();
-        if (!others.isEmpty() && (voters.size() <= LEAST_VOTERS || random.chance(0.5))) {
+        if (!others.isEmpty() && (voters.size() <= MIN_VOTERS || random.chance(0.5))) {
             add(leader, others.get(random.below(others.size())));
-        } else if (voters.size() > LEAST_VOTERS) {
+        } else if (voters.size() > MIN_VOTERS) {
             remove(leader, voters.get(random.below(voters.size())));
         }
     }
@@ -80,7 +80,7 @@ final class VoterChanges {
                 .setName(RaftLogSettings.CONTROLLER_LISTENER)
                 .setHost("127.0.0.1")
                 .setPort(SimRaftChannel.FIRST_PORT + node.id()));
-        ask(
+        request(
                 leader,
                 new AddRaftVoterRequestData()
                         .setClusterId(QuorumWorld.CLUSTER_ID)
@@ -94,7 +94,7 @@ final class VoterChanges {
     }
 
     private void remove(NodeRun leader, SimNode node) {
-        ask(
+        request(
                 leader,
                 new RemoveRaftVoterRequestData()
                         .setClusterId(QuorumWorld.CLUSTER_ID)
@@ -105,18 +105,18 @@ final class VoterChanges {
                 node);
     }
 
-    private void ask(NodeRun leader, ApiMessage request, ApiKeys key, String what, SimNode node) {
+    private void request(NodeRun leader, ApiMessage request, ApiKeys key, String what, SimNode node) {
         leader.process()
                 .after(
                         0,
                         "voters",
                         () -> leader.quorum()
-                                .answerPeer(request, key.latestVersion())
-                                .whenComplete((answer, error) -> {
+                                .handlePeerRequest(request, key.latestVersion())
+                                .whenComplete((response, error) -> {
                                     Errors result = error == null
-                                            ? Errors.forCode(errorOf(answer))
+                                            ? Errors.forCode(errorOf(response))
                                             : Errors.forException(error);
-                                    world.time.say(
+                                    world.time.trace(
                                             leader.process(), () -> "node " + node.id() + " " + what + ": " + result);
                                     if (result == Errors.NONE) {
                                         world.counts.add("node " + what);
@@ -124,9 +124,9 @@ final class VoterChanges {
                                 }));
     }
 
-    private static short errorOf(ApiMessage answer) {
-        return answer instanceof AddRaftVoterResponseData added
+    private static short errorOf(ApiMessage response) {
+        return response instanceof AddRaftVoterResponseData added
                 ? added.errorCode()
-                : ((RemoveRaftVoterResponseData) answer).errorCode();
+                : ((RemoveRaftVoterResponseData) response).errorCode();
     }
 }

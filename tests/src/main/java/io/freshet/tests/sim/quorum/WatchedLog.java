@@ -130,8 +130,8 @@ class WatchedLog implements MetadataLog {
     }
 
     @Override
-    public OptionalLong leaderHeardAtNs() {
-        return real.leaderHeardAtNs();
+    public OptionalLong leaderContactNs() {
+        return real.leaderContactNs();
     }
 
     @Override
@@ -190,8 +190,9 @@ class WatchedLog implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
-        return real.answer(request, apiVersion, listener);
+    public CompletableFuture<ApiMessage> handleRequest(
+            ApiMessage request, short apiVersion, @Nullable String listener) {
+        return real.handleRequest(request, apiVersion, listener);
     }
 
     @Override

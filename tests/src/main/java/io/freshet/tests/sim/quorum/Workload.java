@@ -17,7 +17,7 @@ public interface Workload {
     /** Nothing fails any more, and nothing new is begun. */
     void heal();
 
-    /** Whose work is not done yet though everything is healed; null if nobody's. */
+    /** Returns a client with unfinished work although all faults are healed, or null if there is none. */
     @Nullable
     String whoWaits();
 

@@ -5,7 +5,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
 import io.freshet.broker.membership.LeasedPartitions;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.KafkaTime;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLogs;
@@ -196,7 +196,7 @@ final class BrokerTransactions implements AutoCloseable {
                 .beginVerification(
                         batch.producerId(), batch.producerEpoch(), batch.baseSequence(), version.supportsEpochBump());
         if (guard.equals(VerificationGuard.SENTINEL)) {
-            return append(partition, records, AppendTerms.CLIENT);
+            return append(partition, records, AppendParams.CLIENT);
         }
         return verifier.verify(
                         new TransactionVerifier.Producer(transactionalId, batch.producerId(), batch.producerEpoch()),
@@ -210,21 +210,21 @@ final class BrokerTransactions implements AutoCloseable {
                             ? append(
                                     partition,
                                     records,
-                                    new AppendTerms(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN))
+                                    new AppendParams(AppendOrigin.CLIENT, guard, TransactionVersion.TV_UNKNOWN))
                             : CompletableFuture.failedFuture(error.exception());
                 });
     }
 
-    private CompletableFuture<Long> append(TopicPartition partition, MemoryRecords records, AppendTerms terms) {
+    private CompletableFuture<Long> append(TopicPartition partition, MemoryRecords records, AppendParams params) {
         SharedBytes memory = SharedBytes.unpooled(records.buffer());
-        return require(partition).append(records, memory, terms).durable().thenApply(end -> {
+        return require(partition).append(records, memory, params).durable().thenApply(end -> {
             require(partition);
             return end;
         });
     }
 
     /** What another broker asks. */
-    CompletableFuture<AbstractResponse> answer(AbstractRequest request) {
+    CompletableFuture<AbstractResponse> handle(AbstractRequest request) {
         if (request instanceof WriteTxnMarkersRequest ends) {
             if (!cluster.storage().sabotage.ordersMarkers()) {
                 ends.data().unknownTaggedFields().clear();

@@ -57,8 +57,8 @@ final class CommittedReader {
                 && (random.chance(SHARE_WITH_TRIMS) || !world.sabotage.checksAbortedRanges());
     }
 
-    /** A fetch's answer: its records, the aborted transactions among them, and where to read on. */
-    private record Answer(List<SharedBytes> batches, List<AbortedTransaction> aborted, long nextOffset) {}
+    /** A fetch response: the records, their aborted transactions, and the next offset. */
+    private record Response(List<SharedBytes> batches, List<AbortedTransaction> aborted, long nextOffset) {}
 
     long position() {
         return position;
@@ -85,9 +85,9 @@ final class CommittedReader {
         long from = position;
         int maxBytes = (int) random.between(1, 20_000);
         requests.send(partition, "committed fetch", there -> read(there.require(partition), from, maxBytes, trimOffset))
-                .whenComplete((answer, error) -> {
+                .whenComplete((response, error) -> {
                     if (error == null) {
-                        take(answer);
+                        take(response);
                     }
                     if (random.chance(world.swarm.now(0.03))) {
                         position = 0;
@@ -97,11 +97,11 @@ final class CommittedReader {
     }
 
     /** Takes the same steps as the broker's fetch. The trim happens where the fetch would wait for more bytes. */
-    private CompletableFuture<Answer> read(Partition log, long wanted, int maxBytes, long trimOffset) {
+    private CompletableFuture<Response> read(Partition log, long wanted, int maxBytes, long trimOffset) {
         long from = Math.max(wanted, log.logStartOffset());
         long stableOffset = log.lastStableOffset();
         if (from >= stableOffset) {
-            return CompletableFuture.completedFuture(new Answer(List.of(), List.of(), from));
+            return CompletableFuture.completedFuture(new Response(List.of(), List.of(), from));
         }
         AbortedLookup lookup = AbortedLookup.beforeReading(log);
         return log.read(from, maxBytes, stableOffset, true).thenCompose(read -> {
@@ -111,7 +111,7 @@ final class CommittedReader {
             }
             return log.trim(trimOffset)
                     .thenCompose(trimmed -> aborted(lookup, from, read.endOffset()))
-                    .thenApply(aborted -> new Answer(batches, aborted, read.endOffset()));
+                    .thenApply(aborted -> new Response(batches, aborted, read.endOffset()));
         });
     }
 
@@ -135,12 +135,12 @@ final class CommittedReader {
         return copies;
     }
 
-    private void take(Answer answer) {
-        Deque<AbortedTransaction> aborted = new ArrayDeque<>(answer.aborted().stream()
+    private void take(Response response) {
+        Deque<AbortedTransaction> aborted = new ArrayDeque<>(response.aborted().stream()
                 .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
                 .toList());
         Set<Long> abortedProducers = new HashSet<>();
-        for (SharedBytes bytes : answer.batches()) {
+        for (SharedBytes bytes : response.batches()) {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes.view()).batches()) {
                 while (!aborted.isEmpty() && aborted.getFirst().firstOffset() <= batch.lastOffset()) {
                     abortedProducers.add(aborted.removeFirst().producerId());
@@ -156,7 +156,7 @@ final class CommittedReader {
                 }
             }
         }
-        position = Math.max(position, answer.nextOffset());
+        position = Math.max(position, response.nextOffset());
         seenEndOffset = Math.max(seenEndOffset, position);
     }
 }

@@ -15,40 +15,40 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** A client's requests to the leader of a partition. They or their answers may be lost. */
+/** A client's requests to a partition leader. Requests and responses may be lost. */
 record LeaderRequests(WholeCluster cluster, SimRandom random) {
     private static final long TIMEOUT_MS = 3_000;
 
-    /** Fails with Kafka's exceptions; with a TimeoutException if there is no answer. */
+    /** Fails with Kafka's exceptions, including TimeoutException if there is no response. */
     <T> CompletableFuture<T> send(
             TopicPartition partition, String what, Function<BrokerTransactions, CompletableFuture<T>> request) {
         World world = cluster.storage();
-        CompletableFuture<T> answered = new CompletableFuture<>();
+        CompletableFuture<T> responded = new CompletableFuture<>();
         world.process.after(
-                TIMEOUT_MS, what + " times out", () -> answered.completeExceptionally(new TimeoutException(what)));
-        answered.whenComplete((answer, error) -> {
+                TIMEOUT_MS, what + " times out", () -> responded.completeExceptionally(new TimeoutException(what)));
+        responded.whenComplete((response, error) -> {
             if (error != null) {
-                world.time.say(world.process, () -> what + " at " + partition + " fails: " + error);
+                world.time.trace(world.process, () -> what + " at " + partition + " fails: " + error);
             }
         });
         boolean isRequestLost = random.chance(world.swarm.now(world.swarm.clientMessageIsLost));
-        boolean isAnswerLost = random.chance(world.swarm.now(world.swarm.clientMessageIsLost));
+        boolean isResponseLost = random.chance(world.swarm.now(world.swarm.clientMessageIsLost));
         RealStorage target = leaderOf(partition);
         if (target != null && !isRequestLost) {
             target.process()
                     .after(
                             random.between(0, 5),
                             what,
-                            () -> ask(target, request).whenComplete((answer, error) -> {
-                                if (!isAnswerLost && !target.process().isDead()) {
+                            () -> sendRequest(target, request).whenComplete((response, error) -> {
+                                if (!isResponseLost && !target.process().isDead()) {
                                     world.process.after(
                                             random.between(0, 5),
                                             what + " answer",
-                                            () -> complete(answered, answer, error));
+                                            () -> complete(responded, response, error));
                                 }
                             }));
         }
-        return answered;
+        return responded;
     }
 
     private @Nullable RealStorage leaderOf(TopicPartition partition) {
@@ -57,7 +57,7 @@ record LeaderRequests(WholeCluster cluster, SimRandom random) {
         return known == null ? null : cluster.serving(known.leader);
     }
 
-    private static <T> CompletableFuture<T> ask(
+    private static <T> CompletableFuture<T> sendRequest(
             RealStorage target, Function<BrokerTransactions, CompletableFuture<T>> request) {
         BrokerTransactions transactions = target.transactions();
         if (transactions == null) {
@@ -70,15 +70,15 @@ record LeaderRequests(WholeCluster cluster, SimRandom random) {
         }
     }
 
-    private static <T> void complete(CompletableFuture<T> answered, T answer, Throwable error) {
+    private static <T> void complete(CompletableFuture<T> responded, T response, Throwable error) {
         if (error == null) {
-            answered.complete(answer);
+            responded.complete(response);
         } else {
-            answered.completeExceptionally(FreshetException.unwrap(error));
+            responded.completeExceptionally(FreshetException.unwrap(error));
         }
     }
 
-    /** Whether the same request may be answered better later. */
+    /** Whether the same request may succeed later. */
     static boolean mayRetry(Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
         return cause instanceof RetriableException || !(cause instanceof ApiException);

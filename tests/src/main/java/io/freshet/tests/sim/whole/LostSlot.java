@@ -7,9 +7,9 @@ import io.freshet.tests.sim.SimStore;
 import io.freshet.tests.sim.quorum.SimNode;
 import java.util.Optional;
 
-/** Somebody deletes a slot of the S3 WAL that a broker writes, and brings it back from the store's versions later. */
+/** Deletes a slot of a broker's active S3 WAL, and later restores it from the store's object versions. */
 final class LostSlot implements Mistake {
-    /** More than the simulated brokers have on their way, so that the missing one was acknowledged. */
+    /** More than a simulated broker has in flight, so that the missing slot was acknowledged. */
     private static final int SLOTS_BEHIND = 7;
 
     private static final long ABSENCE_MS = 20_000;
@@ -49,13 +49,13 @@ final class LostSlot implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         slot(node).ifPresent(store::lose);
         cluster.storage().process.after(ABSENCE_MS, "restore slot", store::findLost);
     }
 
     @Override
-    public void mend(SimNode node) {
+    public void repair(SimNode node) {
         store.findLost();
     }
 }

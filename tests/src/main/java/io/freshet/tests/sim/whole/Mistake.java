@@ -5,7 +5,7 @@ import io.freshet.tests.sim.quorum.SimNode;
 
 /** Something that an operator does to what a broker keeps, while its process is down, and should not have done. */
 interface Mistake {
-    /** All is as it should be, some time before the mistake: whoever restores something old later copies it now. */
+    /** Called some time before the mistake, while the state is intact. A mistake that restores stale data takes its copy here. */
     default void prepare() {}
 
     /** Whether the node must be started once more before, since a copy of the same start is not known for one at once. */
@@ -19,19 +19,19 @@ interface Mistake {
     }
 
     /** Does it; the node is down, and starts soon after. */
-    void make(SimNode node);
+    void inject(SimNode node);
 
     /**
-     * Goes on with what is there now, and gives up by word what is missing; the node is down. False if that cannot be done: then the
-     * mistake is mended.
+     * Continues with the remaining data and discards what is missing, with explicit confirmation. The node is down. Returns false if that
+     * is impossible, in which case the mistake is repaired.
      */
-    default boolean giveUp(SimNode node) {
+    default boolean discard(SimNode node) {
         return false;
     }
 
-    /** What was given up turns up again, and is put in its old place; the node is down. */
+    /** Restores the discarded data to its original location. The node is down. */
     default void bringBack(SimNode node) {}
 
     /** Puts back what was right; the node is down. */
-    void mend(SimNode node);
+    void repair(SimNode node);
 }

@@ -10,7 +10,7 @@ import io.freshet.tests.sim.quorum.SimNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one mistake in a run, and puts it right when a start is refused for it. A start that is not refused must have everything. */
+/** Makes one mistake per run, and repairs it if it makes startup fail. A node that starts successfully must have all of its data. */
 final class Operator {
     private static final long SALT = 0x6f70657261746f72L;
 
@@ -20,8 +20,8 @@ final class Operator {
     private final MistakeKind kind;
     private final Mistake mistake;
     private @Nullable SimNode node;
-    private boolean isMending;
-    private boolean hasGivenUp;
+    private boolean isRepairing;
+    private boolean hasDiscarded;
     private boolean isOver;
 
     Operator(WholeCluster cluster, long seed, MistakeKind kind) {
@@ -48,7 +48,7 @@ final class Operator {
 
     void start() {
         later(200, 2_000, mistake::prepare);
-        later(2_100, 4_500, this::make);
+        later(2_100, 4_500, this::inject);
     }
 
     /** No mistakes from now on; one that is made is still put right. */
@@ -65,27 +65,27 @@ final class Operator {
     }
 
     /** At the first moment when it does harm. */
-    private void make() {
+    private void inject() {
         List<SimNode> brokers = cluster.quorum().nodes.stream()
                 .filter(broker -> broker.isBroker() && broker.run() != null)
                 .toList();
         List<SimNode> concerned = brokers.stream().filter(mistake::matters).toList();
         if (concerned.isEmpty()) {
-            later(20, 60, this::make);
+            later(20, 60, this::inject);
             return;
         }
         SimNode chosen = concerned.get(random.below(concerned.size()));
         if (mistake.needsRestart(chosen)) {
             chosen.crash();
             chosen.startAfter(random.between(50, 500));
-            later(500, 2_000, this::make);
+            later(500, 2_000, this::inject);
             return;
         }
         node = chosen;
         world.counts.add("mistake: " + kind);
-        world.time.say(world.process, () -> "operator makes the mistake " + kind + " at node " + chosen.id());
+        world.time.trace(world.process, () -> "operator makes the mistake " + kind + " at node " + chosen.id());
         chosen.crash();
-        mistake.make(chosen);
+        mistake.inject(chosen);
         chosen.startAfter(random.between(50, 2_000));
         later(3_000, 15_000, () -> {
             chosen.crash();
@@ -94,22 +94,22 @@ final class Operator {
     }
 
     /** A broker's start does not go on. If the mistake is the reason, it is put right, and the broker is started again. */
-    void refused(Member member, FreshetException why) {
+    void rejected(Member member, FreshetException why) {
         NodeRun run = member.run();
         boolean isTransient = switch (why.kind()) {
             case UNAVAILABLE, THROTTLED, INDETERMINATE, FENCED -> true;
             default -> false;
         };
-        if (isTransient || run.node() != node || isMending) {
+        if (isTransient || run.node() != node || isRepairing) {
             return;
         }
-        isMending = true;
+        isRepairing = true;
         world.counts.add("start is refused: " + kind);
-        world.time.say(run.process(), () -> "start is refused: " + why);
+        world.time.trace(run.process(), () -> "start is refused: " + why);
         world.process.after(random.between(0, 3_000), "operator", () -> {
             run.node().crash();
-            if (!hasGivenUp && random.chance(0.4) && mistake.giveUp(run.node())) {
-                hasGivenUp = true;
+            if (!hasDiscarded && random.chance(0.4) && mistake.discard(run.node())) {
+                hasDiscarded = true;
                 world.counts.add("given up by word: " + kind);
                 later(3_000, 12_000, () -> {
                     run.node().crash();
@@ -117,9 +117,9 @@ final class Operator {
                     run.node().startAfter(random.between(50, 2_000));
                 });
             } else {
-                mistake.mend(run.node());
+                mistake.repair(run.node());
             }
-            isMending = false;
+            isRepairing = false;
             run.node().start();
         });
     }

@@ -24,7 +24,7 @@ final class OtherLanes implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         Settings settings = cluster.settings(node.id());
         List<List<String>> others =
                 LANES.stream().filter(lanes -> !lanes.equals(settings.lanes())).toList();
@@ -32,7 +32,7 @@ final class OtherLanes implements Mistake {
     }
 
     @Override
-    public void mend(SimNode node) {
+    public void repair(SimNode node) {
         cluster.settings(node.id()).lanes(cluster.storage().lanes);
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.metadata.MoveWish;
-import io.freshet.metadata.record.MoveWishRecord;
+import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.record.PendingReassignmentRecord;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ManifestStore;
 import io.freshet.tests.sim.SimRandom;
@@ -13,12 +13,12 @@ import org.apache.kafka.raft.Batch;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * The tables of a node's state are those of a log that was the cluster's up to some offset, and went another way then: the cluster was
- * restored from a backup, but for this folder.
+ * A node's state tables come from a log that diverged from the cluster's at some offset, as if everything except this directory had been
+ * restored from a backup.
  */
 final class OtherTables implements Mistake {
     private static final int FURTHER_EPOCHS = 1_000;
-    private static final int MOST_AHEAD = 300;
+    private static final int MAX_AHEAD = 300;
 
     private final ManifestStore tables;
     private final ClusterState state;
@@ -32,7 +32,7 @@ final class OtherTables implements Mistake {
         this.random = random;
     }
 
-    /** Is told what becomes committed, from the beginning on. */
+    /** Receives every committed batch, from the start of the log. */
     void follow(Batch<ApiMessageAndVersion> batch) {
         if (!isApart) {
             state.apply(List.of(batch).iterator());
@@ -45,20 +45,20 @@ final class OtherTables implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         int epoch = state.image().provenance().lastContainedEpoch() + FURTHER_EPOCHS;
-        MoveWish change = new MoveWish(new Uuid(1, 1), 0, 0);
+        PendingReassignment change = new PendingReassignment(new Uuid(1, 1), 0, 0);
         state.apply(List.of(Batch.data(
-                        state.appliedOffset() + 1 + random.below(MOST_AHEAD),
+                        state.appliedOffset() + 1 + random.below(MAX_AHEAD),
                         epoch,
                         0,
                         0,
-                        List.of(new MoveWishRecord(change).versioned())))
+                        List.of(new PendingReassignmentRecord(change).versioned())))
                 .iterator());
         node.restoreTables(tables);
     }
 
-    /** They are never refused: a node builds them anew from its log. */
+    /** The tables never make startup fail, because the node rebuilds them from its log. */
     @Override
-    public void mend(SimNode node) {}
+    public void repair(SimNode node) {}
 }

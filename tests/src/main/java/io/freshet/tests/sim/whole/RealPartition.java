@@ -2,7 +2,7 @@
 package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.membership.LeaseExtension;
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.common.ErrorKind;
@@ -46,20 +46,20 @@ record RealPartition(World world, LeaseLedger leases, Member member, Partition p
         SharedBytes bytes = new CountedBytes(copy);
         try {
             Appended appended =
-                    partition.append(MemoryRecords.readableRecords(copy.duplicate()), bytes, AppendTerms.CLIENT);
+                    partition.append(MemoryRecords.readableRecords(copy.duplicate()), bytes, AppendParams.CLIENT);
             Known known = new Known(
                     appended.baseOffset(), appended.endOffset(), sent.producerId(), sent.sequence(), sent.crc());
-            appended.durable().whenComplete((end, error) -> answered(known, error == null, reply));
+            appended.durable().whenComplete((end, error) -> onResponse(known, error == null, reply));
         } catch (ApiException e) {
             world.counts.add("append refused: " + e.getClass().getSimpleName());
-            world.time.say(member.run().process(), () -> "append refused: " + e);
+            world.time.trace(member.run().process(), () -> "append refused: " + e);
             reply.accept(Reply.of(Reply.Kind.RETRY));
         } finally {
             bytes.release();
         }
     }
 
-    private void answered(Known known, boolean isDurable, Consumer<Reply> reply) {
+    private void onResponse(Known known, boolean isDurable, Consumer<Reply> reply) {
         if (!isDurable || !member.mayServe(partition)) {
             world.counts.add(isDurable ? "durable when the lease is over" : "append fails");
             reply.accept(Reply.of(Reply.Kind.RETRY));
@@ -101,8 +101,8 @@ record RealPartition(World world, LeaseLedger leases, Member member, Partition p
         return partition.read(offset, maxBytes, highWatermark, true).exceptionallyCompose(error -> {
             Throwable cause = FreshetException.unwrap(error);
             return CompletableFuture.failedFuture(
-                    cause instanceof ApiException refusal
-                            ? new FreshetException(ErrorKind.UNAVAILABLE, "Refused: " + refusal, refusal)
+                    cause instanceof ApiException rejection
+                            ? new FreshetException(ErrorKind.UNAVAILABLE, "Refused: " + rejection, rejection)
                             : cause);
         });
     }

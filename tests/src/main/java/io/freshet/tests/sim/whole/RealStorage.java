@@ -27,7 +27,7 @@ import io.freshet.tests.sim.QuorumPorts;
 import io.freshet.tests.sim.ServedPartition;
 import io.freshet.tests.sim.ServingProcess;
 import io.freshet.tests.sim.SimProcess;
-import io.freshet.tests.sim.WalUpkeep;
+import io.freshet.tests.sim.WalMaintenance;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Member;
 import io.freshet.tests.sim.quorum.MemberStorage;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The real storage engine and the real partitions of one registration, wired as in the shipped broker. */
 final class RealStorage implements MemberStorage, ServingProcess {
-    private static final long LOOK_MS = 50;
+    private static final long CHECK_INTERVAL_MS = 50;
     private static final long WATCH_MS = 500;
     private static final int PRODUCER_EXPIRY_MS = 86_400_000;
     private static final LogConfig TOPIC_CONFIG = new LogConfig(Map.of());
@@ -70,7 +70,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
     private record Serving(
             ProcessStorage storage,
             Partitions partitions,
-            WalUpkeep upkeep,
+            WalMaintenance maintenance,
             LoadReporter loads,
             BrokerTransactions transactions,
             @Nullable BrokerPart feature) {}
@@ -102,19 +102,19 @@ final class RealStorage implements MemberStorage, ServingProcess {
             if (!world.sabotage.checksWals()) {
                 return WalLanes.of(settings.lanes()).in(store);
             }
-            WalLanes told = new WalStart(cluster, member).claim().in(store);
-            lanesToOpen = lanesToOpen(told);
-            return told;
+            WalLanes reported = new WalStart(cluster, member).claim().in(store);
+            lanesToOpen = lanesToOpen(reported);
+            return reported;
         } catch (FreshetException e) {
-            tellOperator(null, e);
+            notifyOperator(null, e);
             throw e;
         }
     }
 
     /** Those of the settings, and others that may hold records of earlier starts. */
-    private List<String> lanesToOpen(WalLanes told) {
+    private List<String> lanesToOpen(WalLanes reported) {
         List<String> lanes = new ArrayList<>(cluster.settings(member.id()).lanes());
-        if (told.mayHoldBlock() && !lanes.contains(WalLanes.BLOCK)) {
+        if (reported.mayHoldBlock() && !lanes.contains(WalLanes.BLOCK)) {
             lanes.add(WalLanes.BLOCK);
         }
         if (!lanes.contains("s3") && !quorum.manifests().wals(member.id()).isEmpty()) {
@@ -140,7 +140,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
                         quorum.controller()::replaceSegments,
                         quorum.controller()::leaseJob,
                         new QuorumWals(quorum)));
-        return storage.open().whenComplete(this::tellOperator).thenRun(() -> {
+        return storage.open().whenComplete(this::notifyOperator).thenRun(() -> {
             opened = storage;
             cluster.volumes().opened(member.id());
             if (isOver) {
@@ -149,10 +149,10 @@ final class RealStorage implements MemberStorage, ServingProcess {
         });
     }
 
-    private void tellOperator(@Nullable Void opened, @Nullable Throwable error) {
+    private void notifyOperator(@Nullable Void opened, @Nullable Throwable error) {
         Operator operator = cluster.operator();
         if (error != null && operator != null) {
-            operator.refused(member, FreshetException.of(error));
+            operator.rejected(member, FreshetException.of(error));
         }
     }
 
@@ -162,7 +162,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
         if (storage == null) {
             throw new IllegalStateException(member + " starts without storage");
         }
-        WalUpkeep upkeep = new WalUpkeep(storage, member.id(), member.brokerEpoch());
+        WalMaintenance maintenance = new WalMaintenance(storage, member.id(), member.brokerEpoch());
         StreamStorage streams = storage.streams();
         Partitions partitions = new Partitions(
                 member.ownership(),
@@ -194,7 +194,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
         serving = new Serving(
                 storage,
                 partitions,
-                upkeep,
+                maintenance,
                 loads,
                 transactions,
                 feature == null ? null : feature.startBroker(member, storage, partitions, transactions.verifier()));
@@ -218,7 +218,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
             member.ready();
             watch();
         } else {
-            process.after(LOOK_MS, "wait for partitions", () -> awaitAllOpen(partitions));
+            process.after(CHECK_INTERVAL_MS, "wait for partitions", () -> awaitAllOpen(partitions));
         }
     }
 
@@ -231,7 +231,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
             if (end.mayRejoin() || isOver) {
                 member.end(String.valueOf(reason.getMessage()));
             } else {
-                world.time.say(process, () -> "ends its process: " + reason.getMessage());
+                world.time.trace(process, () -> "ends its process: " + reason.getMessage());
                 member.run().restart();
             }
         });
@@ -245,12 +245,12 @@ final class RealStorage implements MemberStorage, ServingProcess {
                     process,
                     process);
             walWatch = end.watchWal(present.storage::slotsFailure, process);
-            look(present);
+            check(present);
         }
     }
 
     /** A device that has failed is healed by a restart here. */
-    private void look(Serving present) {
+    private void check(Serving present) {
         if (isOver) {
             return;
         }
@@ -259,11 +259,11 @@ final class RealStorage implements MemberStorage, ServingProcess {
             world.counts.add("process stops after a device error");
             member.run().restart();
         } else {
-            process.after(WATCH_MS, "look", () -> look(present));
+            process.after(WATCH_MS, "look", () -> check(present));
         }
     }
 
-    /** Tells the ledger where streams were opened. */
+    /** Reports to the ledger where streams were opened. */
     private final class Openings implements PartitionLogs.LeadershipListener {
         @Override
         public void onOpened(PartitionLog log) {
@@ -297,7 +297,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
         Serving present = serving;
         if (present != null && !isOver) {
             if (delta.clusterDelta() != null) {
-                present.upkeep.look();
+                present.maintenance.check();
             }
             present.partitions.onChange(delta, image);
             if (present.feature != null) {
@@ -374,7 +374,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
             }
             present.loads.close();
             present.transactions.close();
-            present.upkeep.close();
+            present.maintenance.close();
             present.partitions.close();
         }
         Cancellable watching = walWatch;

@@ -42,7 +42,7 @@ final class RealWorkload implements Workload {
     /** Null in a run without a feature. Its clients replace {@link #producers} and {@link #consumers}. */
     private final @Nullable FeatureLoad feature;
 
-    private long askedAtMs;
+    private long requestedAtMs;
 
     RealWorkload(WholeCluster cluster) {
         this.cluster = cluster;
@@ -69,22 +69,23 @@ final class RealWorkload implements Workload {
 
     @Override
     public void start(Course course) {
-        askedAtMs = world.time.nowMs();
+        requestedAtMs = world.time.nowMs();
         course.runUntil(FOUND_LIMIT_MS, () -> hasTopic(course), () -> "no topic is made");
-        TopicImage made = topic();
-        if (made == null) {
+        TopicImage created = topic();
+        if (created == null) {
             return;
         }
-        course.keepTopic(made.name());
-        for (int partition = 0; partition < made.partitions().size(); partition++) {
-            long streamId = cluster.manifests().streamId(made.id(), partition).orElseThrow();
+        course.keepTopic(created.name());
+        for (int partition = 0; partition < created.partitions().size(); partition++) {
+            long streamId =
+                    cluster.manifests().streamId(created.id(), partition).orElseThrow();
             world.ledger.add(streamId);
             if (feature == null) {
                 addClients(partition, streamId);
             }
         }
         if (feature != null) {
-            feature.start(made);
+            feature.start(created);
         }
         producers.forEach(SimProducer::start);
         consumers.forEach(SimConsumer::start);
@@ -96,7 +97,7 @@ final class RealWorkload implements Workload {
         if (trimming != null) {
             trimming.start();
         }
-        world.ledger.onGivenUp(this::beginAnew);
+        world.ledger.onDiscarded(this::restart);
         Operator operator = cluster.operator();
         if (operator != null) {
             operator.start();
@@ -111,15 +112,15 @@ final class RealWorkload implements Workload {
         consumers.add(new SimConsumer(world, streamId));
     }
 
-    private void beginAnew(long streamId) {
-        producers.stream().filter(producer -> producer.streamId() == streamId).forEach(SimProducer::beginAnew);
-        consumers.stream().filter(consumer -> consumer.streamId() == streamId).forEach(SimConsumer::beginAnew);
+    private void restart(long streamId) {
+        producers.stream().filter(producer -> producer.streamId() == streamId).forEach(SimProducer::restart);
+        consumers.stream().filter(consumer -> consumer.streamId() == streamId).forEach(SimConsumer::restart);
     }
 
     /** A command that was lost is sent again, for another topic. */
     private boolean hasTopic(Course course) {
-        if (topic() == null && world.time.nowMs() - askedAtMs > ASK_AGAIN_MS) {
-            askedAtMs = world.time.nowMs();
+        if (topic() == null && world.time.nowMs() - requestedAtMs > ASK_AGAIN_MS) {
+            requestedAtMs = world.time.nowMs();
             course.createTopic();
         }
         return topic() != null;
@@ -207,8 +208,8 @@ final class RealWorkload implements Workload {
             StreamState state = cluster.manifests().stream(stream.streamId).orElseThrow();
             var last = stream.consumed.lastEntry();
             boolean isRead = last != null && last.getValue().endOffset() >= state.endOffset();
-            boolean maySkip = stream.trimAsked
-                    >= state.endOffset(); // consumers begin anew where a trim was asked for, done or not
+            boolean maySkip =
+                    stream.trimAsked >= state.endOffset(); // consumers restart at a requested trim, completed or not
             if (!isRead && !maySkip && state.startOffset() < state.endOffset()) {
                 return "the consumer of " + state + " has read up to " + last;
             }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.broker.ownership.StoreJudge.Claimant;
+import io.freshet.broker.ownership.StoreOwnershipCheck.Claimant;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.tests.sim.World;
@@ -14,7 +14,7 @@ record SecondCluster(WholeCluster cluster) implements Mistake {
     private static final String CLUSTER_ID = "YW5vdGhlci1jbHVzdGVyLg";
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         World world = cluster.storage();
         if (world.sabotage.checksStores()) {
             try {
@@ -37,5 +37,5 @@ record SecondCluster(WholeCluster cluster) implements Mistake {
     }
 
     @Override
-    public void mend(SimNode node) {}
+    public void repair(SimNode node) {}
 }

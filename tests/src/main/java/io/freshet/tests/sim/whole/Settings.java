@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a broker's configuration says about where it keeps records; each process reads it when it starts. */
+/** A broker's configuration of its storage locations, which each process reads at startup. */
 final class Settings {
     private SimStore store;
     private List<String> lanes;
-    private Set<String> givenUp = Set.of();
+    private Set<String> discarded = Set.of();
     private Optional<String> rememberedOwner = Optional.empty();
 
     Settings(SimStore store, List<String> lanes) {
@@ -35,13 +35,13 @@ final class Settings {
         rememberedOwner = Optional.of(clusterId);
     }
 
-    /** Words of the block WALs that the operator gives up. */
-    Set<String> givenUp() {
-        return givenUp;
+    /** The confirmation strings of the block WALs that the operator discards. */
+    Set<String> discarded() {
+        return discarded;
     }
 
-    void givenUp(Set<String> words) {
-        givenUp = words;
+    void discarded(Set<String> words) {
+        discarded = words;
     }
 
     /** Names of the WAL lanes, the default first. */

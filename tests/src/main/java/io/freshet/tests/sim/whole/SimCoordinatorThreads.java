@@ -104,7 +104,7 @@ record SimCoordinatorThreads(SimProcess process) implements CoordinatorThreads {
             });
         }
 
-        /** Virtual time goes by itself. */
+        /** Virtual time advances automatically. */
         @Override
         public boolean advanceClock(long timeoutMs) {
             return false;

@@ -31,11 +31,11 @@ record SimPeers(WholeCluster cluster, Member sender, SimRandom random) implement
     public CompletableFuture<AbstractResponse> send(Node to, AbstractRequest.Builder<? extends AbstractRequest> sent) {
         AbstractRequest request = sent.build();
         String what = request.apiKey().name;
-        CompletableFuture<AbstractResponse> answered = new CompletableFuture<>();
-        Runnable unreachable = () -> answered.completeExceptionally(
+        CompletableFuture<AbstractResponse> responded = new CompletableFuture<>();
+        Runnable unreachable = () -> responded.completeExceptionally(
                 new FreshetException(ErrorKind.UNAVAILABLE, "No answer to " + what + " from node " + to.id()));
         var timer = from().process().schedule(TIMEOUT_MS, unreachable);
-        answered.whenComplete((answer, error) -> timer.cancel());
+        responded.whenComplete((response, error) -> timer.cancel());
         boolean isMarker = request instanceof WriteTxnMarkersRequest;
         if (isMarker) {
             cluster.quorum()
@@ -55,24 +55,24 @@ record SimPeers(WholeCluster cluster, Member sender, SimRandom random) implement
                         .after(
                                 TIMEOUT_MS + random.between(50, 1_000),
                                 what,
-                                () -> receive(receiver, request, what, answered));
+                                () -> receive(receiver, request, what, responded));
             } else {
-                receive(receiver, request, what, answered);
+                receive(receiver, request, what, responded);
             }
         };
         cluster.quorum().network.requestOnce(from(), to.id(), what, deliver, unreachable);
-        return answered;
+        return responded;
     }
 
     private void receive(
-            NodeRun receiver, AbstractRequest request, String what, CompletableFuture<AbstractResponse> answered) {
+            NodeRun receiver, AbstractRequest request, String what, CompletableFuture<AbstractResponse> responded) {
         Member broker = receiver.broker();
         BrokerTransactions there = broker == null ? null : ((RealStorage) broker.storage()).transactions();
         if (there != null) {
-            there.answer(request)
-                    .thenAccept(answer -> cluster.quorum()
+            there.handle(request)
+                    .thenAccept(response -> cluster.quorum()
                             .network
-                            .answer(receiver.id(), from(), what, () -> answered.complete(answer)));
+                            .respond(receiver.id(), from(), what, () -> responded.complete(response)));
         }
     }
 }

@@ -24,11 +24,11 @@ import org.apache.kafka.common.utils.internals.ProducerIdAndEpoch;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * A transactional producer that works as Kafka's does with transaction version 2 or without it: it writes a few records to several
- * partitions, and commits, aborts, or leaves the transaction open and begins anew.
+ * A transactional producer that behaves like Kafka's, with or without transaction version 2. It writes a few records to several partitions,
+ * and then commits, aborts, or restarts with the transaction open.
  */
 final class SimTransactor {
-    private static final int MOST_ATTEMPTS = 12;
+    private static final int MAX_ATTEMPTS = 12;
 
     private final WholeCluster cluster;
     private final World world;
@@ -58,7 +58,7 @@ final class SimTransactor {
         this.version = random.chance(0.5) ? TransactionVersion.TV_2 : TransactionVersion.TV_0;
     }
 
-    /** No transaction after the one under way. */
+    /** Stops after the transaction in progress. */
     void stop() {
         isStopping = true;
     }
@@ -80,7 +80,7 @@ final class SimTransactor {
         world.process.after(random.between(5, 200), "transactor goes on", next);
     }
 
-    /** Fences whoever had the id before, and ends what that has left open. */
+    /** Fences the previous producer with this ID, and ends its open transaction. */
     void begin() {
         int timeoutMs = (int) random.between(2_000, 10_000);
         requests.send(
@@ -99,7 +99,7 @@ final class SimTransactor {
     }
 
     private void goOnAs(ProducerIdAndEpoch next) {
-        world.time.say(world.process, () -> id() + " goes on as " + next);
+        world.time.trace(world.process, () -> id() + " goes on as " + next);
         producer = next;
         sequences.clear();
     }
@@ -132,11 +132,11 @@ final class SimTransactor {
         allAdded.thenCompose(done -> sendAll(feature, transaction)).whenComplete((done, error) -> {
             if (error == null) {
                 decide(transaction);
-            } else if (LeaderRequests.mayRetry(error) && attempt < MOST_ATTEMPTS) {
+            } else if (LeaderRequests.mayRetry(error) && attempt < MAX_ATTEMPTS) {
                 later(() -> writeAtOnce(feature, transaction, attempt + 1));
             } else {
                 world.counts.add("transaction is given up");
-                giveUp(transaction);
+                abandon(transaction);
             }
         });
     }
@@ -170,11 +170,11 @@ final class SimTransactor {
                     if (error == null) {
                         sequences.put(partition, sequence + 1);
                         write(transaction, index + 1, 0);
-                    } else if (LeaderRequests.mayRetry(error) && attempt < MOST_ATTEMPTS) {
+                    } else if (LeaderRequests.mayRetry(error) && attempt < MAX_ATTEMPTS) {
                         later(() -> write(transaction, index, attempt + 1));
                     } else {
                         world.counts.add("transaction is given up");
-                        giveUp(transaction);
+                        abandon(transaction);
                     }
                 });
     }
@@ -214,7 +214,7 @@ final class SimTransactor {
     private void decide(Transaction transaction) {
         if (random.chance(0.1)) {
             world.counts.add("transaction is left open");
-            giveUp(transaction);
+            abandon(transaction);
         } else if (random.chance(0.25)) {
             end(transaction, TransactionResult.ABORT);
         } else {
@@ -237,7 +237,7 @@ final class SimTransactor {
                             ledger.committed(transaction);
                         } else {
                             world.counts.add("transaction is aborted");
-                            ledger.givenUp(transaction);
+                            ledger.discarded(transaction);
                         }
                         if (version.supportsEpochBump()) {
                             goOnAs(next);
@@ -247,14 +247,14 @@ final class SimTransactor {
                         later(() -> end(transaction, result));
                     } else {
                         world.counts.add("end of a transaction is refused");
-                        giveUp(transaction);
+                        abandon(transaction);
                     }
                 });
     }
 
     /** The next producer ends it, or the coordinator when its time is over. */
-    private void giveUp(Transaction transaction) {
-        ledger.givenUp(transaction);
+    private void abandon(Transaction transaction) {
+        ledger.discarded(transaction);
         ids += random.below(2);
         later(this::begin);
     }

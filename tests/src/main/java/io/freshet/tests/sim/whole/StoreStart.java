@@ -2,11 +2,11 @@
 package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.ownership.NewestObjects;
-import io.freshet.broker.ownership.StoreJudge;
-import io.freshet.broker.ownership.StoreJudge.Claimant;
-import io.freshet.broker.ownership.StoreJudge.StoreSays;
-import io.freshet.broker.ownership.StoreJudge.Verdict;
 import io.freshet.broker.ownership.StoreOwner;
+import io.freshet.broker.ownership.StoreOwnershipCheck;
+import io.freshet.broker.ownership.StoreOwnershipCheck.Claimant;
+import io.freshet.broker.ownership.StoreOwnershipCheck.StoreState;
+import io.freshet.broker.ownership.StoreOwnershipCheck.Verdict;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
@@ -17,7 +17,7 @@ import io.freshet.tests.sim.SimStore;
 import java.util.List;
 import java.util.Optional;
 
-/** How a cluster that starts asks {@link StoreJudge} whether a store is its own, before anything is written there. */
+/** How a cluster that starts asks {@link StoreOwnershipCheck} whether a store is its own, before anything is written there. */
 record StoreStart(WholeCluster cluster, SimStore store) {
     private static final int LOOKED_UP = 3;
 
@@ -50,25 +50,26 @@ record StoreStart(WholeCluster cluster, SimStore store) {
                 .toList();
     }
 
-    /** Whether objects tell that the store is behind; slots of WALs that came after all objects do not. */
+    /** Whether the objects show that the store is behind. WAL slots that are newer than all objects do not show it. */
     boolean isKnownToBeBehind() {
         return !missing(newest()).isEmpty();
     }
 
-    /** Whoever names nobody may be claimed. */
+    /** A store that records no owner may be claimed. */
     StoreMark claim(Claimant claimant, List<Long> missing) {
-        Optional<StoreOwner> said = Optional.ofNullable(store.get(StoreOwner.KEY))
+        Optional<StoreOwner> reported = Optional.ofNullable(store.get(StoreOwner.KEY))
                 .map(object -> StoreOwner.decode(object.bytes(), StoreOwner.KEY));
-        Optional<String> owner = said.map(StoreOwner::clusterId);
-        Verdict verdict = StoreJudge.judge(claimant, new StoreSays(owner, said.map(StoreOwner::mark), missing, false));
+        Optional<String> owner = reported.map(StoreOwner::clusterId);
+        Verdict verdict = StoreOwnershipCheck.evaluate(
+                claimant, new StoreState(owner, reported.map(StoreOwner::mark), missing, false));
         if (!verdict.mayWrite()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The store is " + verdict + " for " + claimant + ": its owner is " + owner + ", missing are "
                             + missing);
         }
-        if (said.isPresent()) {
-            return said.get().mark();
+        if (reported.isPresent()) {
+            return reported.get().mark();
         }
         StoreMark mark = claimant.store()
                 .orElseGet(() -> new StoreMark(cluster.storage().random.nextUuid(), 0));

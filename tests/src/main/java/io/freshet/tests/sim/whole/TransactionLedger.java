@@ -27,7 +27,7 @@ final class TransactionLedger {
     }
 
     enum Outcome {
-        /** Nobody has asked for its commit. */
+        /** No commit has been requested. */
         OPEN,
         UNKNOWN,
         COMMITTED,
@@ -80,7 +80,7 @@ final class TransactionLedger {
     }
 
     /** Unless its commit was asked for, its records must never be seen. */
-    void givenUp(Transaction transaction) {
+    void discarded(Transaction transaction) {
         if (transaction.outcome == Outcome.OPEN) {
             transaction.outcome = Outcome.ABORTED;
         }
@@ -103,7 +103,7 @@ final class TransactionLedger {
                 () -> "Value " + value + " of " + partition + " was read at " + before + " and at " + offset);
     }
 
-    /** A reader of committed records was told that a record is aborted. */
+    /** Records that a read-committed consumer saw a record as aborted. */
     void skipped(long value) {
         Objects.requireNonNull(byValue.get(value)).wasSkipped = true;
     }
@@ -122,7 +122,7 @@ final class TransactionLedger {
     }
 
     /** All has been read: of each transaction all records were seen, or none. */
-    void judge() {
+    void evaluate() {
         for (Transaction transaction : transactions.values()) {
             boolean isWhole = transaction.seen.size() == transaction.records.size();
             violations.check(

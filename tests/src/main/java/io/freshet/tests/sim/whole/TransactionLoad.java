@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.jspecify.annotations.Nullable;
 
-/** Transactional producers and readers of committed records, on a topic of their own that nobody deletes. */
+/** Transactional producers and read-committed consumers, on a dedicated topic that is never deleted. */
 final class TransactionLoad {
     private static final String TOPIC = "transactions";
     private static final Set<String> TOPICS = Set.of(TOPIC, Topic.TRANSACTION_STATE_TOPIC_NAME);
@@ -31,7 +31,7 @@ final class TransactionLoad {
     private final List<SimTransactor> transactors = new ArrayList<>();
     private final List<CommittedReader> readers = new ArrayList<>();
     private final List<TopicPartition> partitions = new ArrayList<>();
-    private long askedAtMs = -ASK_AGAIN_MS;
+    private long requestedAtMs = -ASK_AGAIN_MS;
 
     TransactionLoad(WholeCluster cluster) {
         this.cluster = cluster;
@@ -81,8 +81,8 @@ final class TransactionLoad {
         }
         List<NodeRun> runs =
                 cluster.quorum().runs().stream().filter(NodeRun::isReady).toList();
-        if (!runs.isEmpty() && cluster.storage().time.nowMs() - askedAtMs > ASK_AGAIN_MS) {
-            askedAtMs = cluster.storage().time.nowMs();
+        if (!runs.isEmpty() && cluster.storage().time.nowMs() - requestedAtMs > ASK_AGAIN_MS) {
+            requestedAtMs = cluster.storage().time.nowMs();
             create(runs.get(random.below(runs.size())), TOPIC, partitions.size());
             create(
                     runs.get(random.below(runs.size())),
@@ -106,7 +106,7 @@ final class TransactionLoad {
         transactors.forEach(SimTransactor::stop);
     }
 
-    /** Whose transaction is not over yet; null if nobody's. */
+    /** Returns a producer with an unfinished transaction, or null if there is none. */
     @Nullable
     String whoWaits() {
         List<SimTransactor> waiting =
@@ -125,7 +125,7 @@ final class TransactionLoad {
         course.runUntil(Course.HEAL_LIMIT_MS, () -> unread() == null, () -> String.valueOf(unread()));
         readers.forEach(CommittedReader::stop);
         if (course.isFine()) {
-            ledger.judge();
+            ledger.evaluate();
         }
     }
 

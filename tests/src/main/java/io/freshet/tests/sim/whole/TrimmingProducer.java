@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.broker.partition.AppendTerms;
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.common.buffer.SharedBytes;
@@ -101,7 +101,7 @@ final class TrimmingProducer {
         ByteBuffer copy =
                 ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
         Appended appended = log.append(
-                MemoryRecords.readableRecords(copy.duplicate()), SharedBytes.unpooled(copy), AppendTerms.CLIENT);
+                MemoryRecords.readableRecords(copy.duplicate()), SharedBytes.unpooled(copy), AppendParams.CLIENT);
         return appended.durable()
                 .thenCompose(end -> log.trim(appended.endOffset()))
                 .thenApply(trimmed -> new Response(appended.baseOffset(), log.leaderEpoch()));

@@ -29,14 +29,14 @@ final class UncleanElection implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         node.setAway(true);
         elect(node, random.between(4_000, 25_000) / PERIOD_MS);
     }
 
     private void elect(SimNode node, long rounds) {
         if (rounds == 0 || world.swarm.isHealed()) {
-            mend(node);
+            repair(node);
             node.start();
             return;
         }
@@ -44,12 +44,14 @@ final class UncleanElection implements Mistake {
         List<NodeRun> ready =
                 cluster.quorum().runs().stream().filter(NodeRun::isReady).toList();
         if (!ready.isEmpty()) {
-            NodeRun asked = ready.get(random.below(ready.size()));
-            asked.process()
+            NodeRun requested = ready.get(random.below(ready.size()));
+            requested
+                    .process()
                     .after(
                             0,
                             "unclean election",
-                            () -> asked.quorum()
+                            () -> requested
+                                    .quorum()
                                     .controller()
                                     .electLeaders(new ElectLeadersRequestData()
                                             .setElectionType(ElectionType.UNCLEAN.value)
@@ -59,7 +61,7 @@ final class UncleanElection implements Mistake {
     }
 
     @Override
-    public void mend(SimNode node) {
+    public void repair(SimNode node) {
         node.setAway(false);
     }
 }

@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The block WAL's way through a start, before the broker registers: its device is read, judged by {@link BlockWalCheck}, and claimed or
- * formatted, in the order that this says.
+ * The startup sequence of the block WAL, before the broker registers. The device is read, validated by {@link BlockWalCheck}, and claimed
+ * or formatted in the order that the check specifies.
  */
 record WalStart(WholeCluster cluster, Member member) {
     /**
-     * Returns what the registration tells.
+     * Returns the WALs to report in the registration.
      *
-     * @throws FreshetException INVALID if the WAL does not fit what the quorum knows; then nothing was written
+     * @throws FreshetException INVALID if the WAL does not match the quorum's metadata, in which case nothing was written
      */
     WalLanes claim() {
         Settings settings = cluster.settings(member.id());
@@ -42,8 +42,8 @@ record WalStart(WholeCluster cluster, Member member) {
                 cluster.volumes().attached(member.id()).attach(member.run().process());
         FoundBlockWal found = BlockWalDevice.inspect(device, mark);
         Owner owner = new Owner(member.id(), QuorumWorld.CLUSTER_ID);
-        BlockWalVerdict verdict = BlockWalCheck.judge(owner, known, found, settings.givenUp());
-        if (verdict.isRefusal()) {
+        BlockWalVerdict verdict = BlockWalCheck.evaluate(owner, known, found, settings.discarded());
+        if (verdict.isRejection()) {
             throw new FreshetException(
                     ErrorKind.INVALID, "The block WAL is " + verdict + ": found is " + found + ", known is " + known);
         }

@@ -130,7 +130,7 @@ final class WholeCluster implements Cluster {
         return settings.get(brokerId);
     }
 
-    /** Who makes a mistake in this run; null if nobody does. */
+    /** The operator that makes a mistake in this run, or null if there is none. */
     @Nullable
     Operator operator() {
         return operator;
@@ -164,8 +164,8 @@ final class WholeCluster implements Cluster {
         return tables;
     }
 
-    /** Its operator says that the next owner of what the broker leads may find less than was acknowledged. */
-    void giveUpWal(SimNode node) {
+    /** The operator accepts that the next owners of the broker's partitions may find fewer records than were acknowledged. */
+    void discardWal(SimNode node) {
         storage.ledger.streams().forEach(stream -> {
             StreamState state = manifests().stream(stream.streamId).orElseThrow();
             if (state.ownerId() == node.id()) {
@@ -193,7 +193,7 @@ final class WholeCluster implements Cluster {
         return broker == null ? null : (RealStorage) broker.storage();
     }
 
-    /** Clients' metadata are those of some node, and may be old: whoever has the stream open may be asked. */
+    /** Clients get metadata from any node and it may be stale, so a request can go to any process that has the stream open. */
     @Override
     public @Nullable ServingProcess serverOf(long streamId) {
         if (random.chance(0.3)) {

@@ -31,12 +31,12 @@ final class WrongStore implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         cluster.settings(node.id()).store(wrong);
     }
 
     @Override
-    public void mend(SimNode node) {
+    public void repair(SimNode node) {
         cluster.settings(node.id()).store(cluster.storage().store);
     }
 }

@@ -23,7 +23,7 @@ final class WrongVolume implements Mistake {
     /** The registrations that the copies are of. */
     private final Map<Integer, Long> epochs = new HashMap<>();
 
-    private @Nullable SimDisk givenUp;
+    private @Nullable SimDisk discarded;
 
     WrongVolume(WholeCluster cluster, MistakeKind kind) {
         this.cluster = cluster;
@@ -60,7 +60,7 @@ final class WrongVolume implements Mistake {
     }
 
     @Override
-    public void make(SimNode node) {
+    public void inject(SimNode node) {
         SimDisk own = cluster.volumes().own(node.id());
         SimDisk wrong = switch (kind) {
             case VOLUME_IS_EMPTY -> new SimDisk(cluster.storage(), own.bytes().length);
@@ -78,7 +78,7 @@ final class WrongVolume implements Mistake {
     }
 
     @Override
-    public boolean giveUp(SimNode node) {
+    public boolean discard(SimNode node) {
         BlockWalMark known = cluster.manifests()
                 .member(node.id())
                 .map(member -> member.lanes().block())
@@ -93,16 +93,16 @@ final class WrongVolume implements Mistake {
         if (found != null) {
             words.add(found.word());
         }
-        cluster.settings(node.id()).givenUp(words);
-        cluster.giveUpWal(node);
-        givenUp = volumes.own(node.id());
+        cluster.settings(node.id()).discarded(words);
+        cluster.discardWal(node);
+        discarded = volumes.own(node.id());
         volumes.opened(node.id());
         return true;
     }
 
     @Override
     public void bringBack(SimNode node) {
-        SimDisk old = givenUp;
+        SimDisk old = discarded;
         if (old != null) {
             cluster.storage().counts.add("volume that was given up turns up again");
             cluster.volumes().attach(node.id(), old);
@@ -110,7 +110,7 @@ final class WrongVolume implements Mistake {
     }
 
     @Override
-    public void mend(SimNode node) {
+    public void repair(SimNode node) {
         cluster.volumes().attach(node.id(), cluster.volumes().own(node.id()));
     }
 }

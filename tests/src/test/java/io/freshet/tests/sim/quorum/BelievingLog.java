@@ -4,7 +4,7 @@ package io.freshet.tests.sim.quorum;
 import io.freshet.metadata.log.MetadataLog;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
-/** A log that believes whatever says that it is made of it. */
+/** A log that accepts, without verification, any state that claims to be derived from it. */
 public final class BelievingLog extends WatchedLog {
     public BelievingLog(MetadataLog real) {
         super(real, batch -> {});

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HastyLog extends WatchedLog {
     private final List<Batch<ApiMessageAndVersion>> prepared = new ArrayList<>();
     private @Nullable Listener listener;
-    private long toldEnd;
+    private long reportedEnd;
 
     HastyLog(MetadataLog real) {
         super(real, batch -> {});
@@ -33,25 +33,26 @@ final class HastyLog extends WatchedLog {
     public void flush() {
         super.flush();
         for (Batch<ApiMessageAndVersion> batch : prepared) {
-            tell(List.of(batch));
+            report(List.of(batch));
         }
         prepared.clear();
     }
 
-    private void tell(List<Batch<ApiMessageAndVersion>> batches) {
-        List<Batch<ApiMessageAndVersion>> news =
-                batches.stream().filter(batch -> batch.lastOffset() >= toldEnd).toList();
+    private void report(List<Batch<ApiMessageAndVersion>> batches) {
+        List<Batch<ApiMessageAndVersion>> news = batches.stream()
+                .filter(batch -> batch.lastOffset() >= reportedEnd)
+                .toList();
         if (!news.isEmpty()) {
             long end = news.get(news.size() - 1).lastOffset();
-            toldEnd = end + 1;
+            reportedEnd = end + 1;
             Objects.requireNonNull(listener)
                     .onCommit(new Read(news.get(0).baseOffset(), OptionalLong.of(end), news.iterator()));
         }
     }
 
     @Override
-    public void start(Listener told) {
-        listener = told;
+    public void start(Listener notified) {
+        listener = notified;
         super.start(new Listener() {
             @Override
             public void onCommit(BatchReader<ApiMessageAndVersion> batches) {
@@ -59,28 +60,28 @@ final class HastyLog extends WatchedLog {
                 try (batches) {
                     batches.forEachRemaining(read::add);
                 }
-                tell(read);
+                report(read);
             }
 
             @Override
             public void onSnapshot(SnapshotReader<ApiMessageAndVersion> snapshot) {
-                toldEnd = snapshot.lastContainedLogOffset() + 1;
-                told.onSnapshot(snapshot);
+                reportedEnd = snapshot.lastContainedLogOffset() + 1;
+                notified.onSnapshot(snapshot);
             }
 
             @Override
             public void onBootstrap(SnapshotReader<ApiMessageAndVersion> bootstrap) {
-                told.onBootstrap(bootstrap);
+                notified.onBootstrap(bootstrap);
             }
 
             @Override
             public void onLeaderChange(org.apache.kafka.raft.LeaderAndEpoch leader) {
-                told.onLeaderChange(leader);
+                notified.onLeaderChange(leader);
             }
 
             @Override
             public void onFault(Throwable fault) {
-                told.onFault(fault);
+                notified.onFault(fault);
             }
         });
     }

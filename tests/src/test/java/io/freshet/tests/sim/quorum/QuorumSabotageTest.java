@@ -112,7 +112,7 @@ class QuorumSabotageTest {
     }
 
     @Test
-    void findsAnswersBeforeTheCommit() {
+    void findsResponsesBeforeTheCommit() {
         requireFound("commit: commands are applied when they are written", new QuorumSabotage() {
             @Override
             public MetadataLog log(MetadataLog real) {

@@ -95,7 +95,7 @@ class OperatorSabotageTest {
         requireFound(MistakeKind.SECOND_CLUSTER, QuorumSabotage.NONE, withoutStoreChecks());
     }
 
-    /** Whoever takes a WAL over does not learn how far its owner had acknowledged, and ends it at the first hole. */
+    /** The broker that takes over a WAL does not learn the owner's acknowledged position, and ends the WAL at the first gap. */
     @Test
     void findsALostSlotThatIsTakenForTheEnd() {
         requireFound(MistakeKind.SLOT_IS_LOST, QuorumSabotage.NONE, new Sabotage() {
@@ -136,7 +136,7 @@ class OperatorSabotageTest {
                 Sabotage.NONE);
     }
 
-    /** What it gave up looks like what a clean one leaves behind. */
+    /** The data that the election discarded looks like the remains of a clean election. */
     @Test
     void findsAnUncleanElectionThatLeavesNoTrace() {
         requireFound(

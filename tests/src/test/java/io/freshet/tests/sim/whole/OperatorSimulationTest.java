@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Mistakes of operators that are refused, or do no harm. */
+/** Operator mistakes must be rejected or harmless. */
 @Simulated
 @Slow.Simulation
 @Slow.Storage

@@ -120,7 +120,7 @@ class WholeSabotageTest {
         assertThat(violation).contains("acknowledge");
     }
 
-    /** Once records are in an object, nobody knows any more which of its transactions were aborted. */
+    /** The information about aborted transactions is lost once their records are in an object. */
     @Test
     void findsAbortedTransactionsThatAreForgotten() {
         String violation = found("transactions: objects forget what was aborted", QuorumSabotage.NONE, new Sabotage() {

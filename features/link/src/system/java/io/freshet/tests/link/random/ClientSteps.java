@@ -8,8 +8,8 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What applications do. They observe only the rules that no link can enforce: nobody writes to the source after a switch or starts to read
- * there after a finish, and a group runs in one cluster at a time.
+ * The actions of applications. They follow only the rules that a link cannot enforce: no client writes to the source after a switch or
+ * starts to read there after a finish, and a group runs in one cluster at a time.
  */
 final class ClientSteps {
     private final Scenario scenario;

@@ -4,17 +4,19 @@ package io.freshet.schemas.api;
 import io.freshet.common.runtime.OnDemandLibraries;
 
 /**
- * Shows people what producers have written with a schema registry. Found by ServiceLoader; safe for use by many threads. What a registry has said
- * is remembered, that it does not answer for half a minute.
+ * Renders records that were serialized with a schema registry as text. Registry responses are cached, and a failure to respond is cached
+ * for 30 seconds. Loaded by ServiceLoader. Thread-safe.
  */
 public interface RecordTexts {
- static RecordTexts load() { return OnDemandLibraries.load(RecordTexts.class, "decode records with their schemas"); }
+    static RecordTexts load() {
+        return OnDemandLibraries.load(RecordTexts.class, "decode records with their schemas");
+    }
 
     /**
-     * Reads a key or a value that begins with the id of its schema. May block for some seconds.
+     * Decodes a key or value that starts with its schema ID. May block for several seconds.
      *
-     * @param subject that the schema is expected under; it selects the context of the ID
-     * @throws io.freshet.common.FreshetException INVALID if the bytes are something else, UNAVAILABLE if the registry does not answer
+     * @param subject the expected subject of the schema, which selects the context of the ID
+     * @throws io.freshet.common.FreshetException INVALID if the bytes have another format, UNAVAILABLE if the registry does not respond
      */
     Text read(SchemaSource registry, String subject, byte[] bytes);
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The address of a schema registry and the credentials for it. One setting holds both, so that nobody can redirect credentials that they
+ * The address of a schema registry and the credentials for it. One setting holds both, so that users cannot redirect credentials that they
  * cannot read: the URL, optionally followed by properties of Confluent's client, separated by spaces.
  *
  * @param url without credentials

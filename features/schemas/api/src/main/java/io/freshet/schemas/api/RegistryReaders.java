@@ -7,7 +7,9 @@ import io.freshet.schemas.api.RegistryService.Response;
 
 /** Sends GET requests to external schema registries. Implemented by the module {@code schema}, and found by ServiceLoader. */
 public interface RegistryReaders {
- static RegistryReaders load() { return OnDemandLibraries.load(RegistryReaders.class, "read another schema registry"); }
+    static RegistryReaders load() {
+        return OnDemandLibraries.load(RegistryReaders.class, "read another schema registry");
+    }
 
     Reader open(RegistryAddress address, Clock clock);
 

@@ -6,18 +6,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether what producers write agrees with a schema registry. Found by ServiceLoader; safe for use by many threads. Never blocks: what is
- * not known yet is asked for in the background.
+ * Validates produced records against a schema registry. It never blocks: unknown schemas are fetched in the background. Loaded by
+ * ServiceLoader. Thread-safe.
  */
 public interface SchemaChecks {
- static SchemaChecks load() { return OnDemandLibraries.load(SchemaChecks.class, "validate records against schemas"); }
+    static SchemaChecks load() {
+        return OnDemandLibraries.load(SchemaChecks.class, "validate records against schemas");
+    }
 
     /**
-     * Looks at a key or a value.
+     * Validates a key or value.
      *
-     * @param bytes from their position on, with the {@link SchemaId} in front; they are not modified
-     * @return null if it agrees, else why not
-     * @throws io.freshet.common.FreshetException UNAVAILABLE if that cannot be told yet: ask again soon
+     * @param bytes read from their position, starting with the {@link SchemaId}; not modified
+     * @return null if it is valid, otherwise the reason
+     * @throws io.freshet.common.FreshetException UNAVAILABLE if the result is not known yet; the caller should retry shortly
      */
     @Nullable
     String problem(Rule rule, ByteBuffer bytes);

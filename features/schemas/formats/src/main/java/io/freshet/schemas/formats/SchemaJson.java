@@ -35,7 +35,7 @@ public final class SchemaJson {
     /** An INVALID error with the position and the reason, without the parser's description of its own settings. */
     public static FreshetException notJson(JsonProcessingException error) {
         JsonLocation at = error.getLocation();
-        return Invalid.because("The schema is not valid JSON"
+        return SchemaErrors.because("The schema is not valid JSON"
                 + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
                 + error.getOriginalMessage()
                         .replaceFirst("(?s) \\((start marker at|for \\w+ starting at|bound as) .*", ""));
@@ -47,8 +47,8 @@ public final class SchemaJson {
             while (parser.nextToken() != null) {
                 tokens++;
                 if (tokens > MAX_TOKENS || parser.getParsingContext().getNestingDepth() > MAX_DEPTH) {
-                    throw Invalid.because("The schema is too large: it has more than " + MAX_TOKENS + " JSON tokens or "
-                            + MAX_DEPTH + " levels of nesting");
+                    throw SchemaErrors.because("The schema is too large: it has more than " + MAX_TOKENS
+                            + " JSON tokens or " + MAX_DEPTH + " levels of nesting");
                 }
             }
             return tokens;

@@ -42,7 +42,7 @@ public final class TextBudget {
             throw exceeded();
         }
         if (values > MAX_VALIDATED_VALUES || depth > MAX_VALIDATED_DEPTH) {
-            throw Invalid.because("The data is too large to validate: it has more than " + MAX_VALIDATED_VALUES
+            throw SchemaErrors.because("The data is too large to validate: it has more than " + MAX_VALIDATED_VALUES
                     + " values or " + MAX_VALIDATED_DEPTH + " levels of nesting");
         }
     }
@@ -67,7 +67,7 @@ public final class TextBudget {
     }
 
     private static RuntimeException exceeded() {
-        return Invalid.because("The data is too large to display: it has more than " + MAX_VALUES + " values, "
+        return SchemaErrors.because("The data is too large to display: it has more than " + MAX_VALUES + " values, "
                 + MAX_DEPTH + " levels of nesting or " + MAX_LENGTH + " characters");
     }
 

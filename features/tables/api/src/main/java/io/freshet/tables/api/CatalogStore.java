@@ -19,8 +19,8 @@ public interface CatalogStore {
     Map<String, String> entries(String prefix);
 
     /**
-     * Makes all changes, or none if an entry is not as expected; then false. True also if all entries are already as they should
-     * become, which happens when an answer was lost.
+     * Applies all changes atomically. Returns false and applies none if an entry does not have the expected value. Also returns true if all
+     * entries already have their new values, which happens after a lost response.
      */
     boolean swap(List<Change> changes);
 

@@ -16,7 +16,7 @@ public record ExternalCatalog(
         Kind kind,
         String uri,
         String warehouse,
-        Login login,
+        Authentication login,
         String credential,
         String region,
         Map<String, String> properties) {
@@ -32,8 +32,7 @@ public record ExternalCatalog(
         s3tables
     }
 
-    /** How requests say who asks. */
-    public enum Login {
+    public enum Authentication {
         none,
         basic,
         token,

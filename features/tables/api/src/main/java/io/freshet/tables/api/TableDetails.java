@@ -35,10 +35,10 @@ public record TableDetails(
     /**
      * One commit.
      *
-     * @param id in digits, which are too many for some readers of JSON numbers
-     * @param operation in Iceberg's words, such as {@code append}
-     * @param addedRows those in files that it added
-     * @param rows those in files after it; −1 if it does not say
+     * @param id a decimal string, because the value is too large for some JSON parsers
+     * @param operation Iceberg's name for it, such as {@code append}
+     * @param addedRows the number of rows in the files that it added
+     * @param rows the number of rows in all files after it; −1 if the snapshot does not record it
      */
     public record Snapshot(String id, long atMs, String operation, long addedRows, long rows) {}
 }

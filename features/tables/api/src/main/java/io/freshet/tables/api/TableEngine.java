@@ -6,7 +6,9 @@ import java.util.Map;
 
 /** Makes tables of topics. Found by ServiceLoader; safe for use by many threads. */
 public interface TableEngine {
- static TableEngine load() { return OnDemandLibraries.load(TableEngine.class, "create tables"); }
+    static TableEngine load() {
+        return OnDemandLibraries.load(TableEngine.class, "create tables");
+    }
 
     /**
      * Checks the settings {@code table.*} of a topic; does not block.

@@ -15,20 +15,20 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What a server gives to the part that makes tables.
+ * The resources that a server provides to the table engine.
  *
- * @param warehouse URI of the object store that tables lie in, below {@code tables/}
- * @param storage URI of the cluster's own object store, whose objects tables must not access
+ * @param warehouse the URI of the object store in which tables are stored, under {@code tables/}
+ * @param storage the URI of the cluster's own object store, whose objects tables must not access
  * @param walStores the URIs of its WAL stores, to which the same applies
  * @param scratch a local directory for caches, which may not exist yet. No other process uses it, and deleting it is always safe
  * @param writerSlots the maximum number of threads that convert records to rows at the same time
  * @param writerCpuPercent the share of a busy machine's CPU for writers whose tables are behind
- * @param catalog where the newest metadata of each table are remembered
- * @param external the catalog that tables are in, if it is another one; {@code catalog} then only has why tables are paused or stalled
+ * @param catalog tracks the latest metadata of each table
+ * @param external the external catalog of the tables, if any; {@code catalog} then stores only why tables are paused or stalled
  * @param lineage empty if this process sends no lineage events
- * @param isWanted whether a topic is still there, and still to be this table, as of the call; may block
- * @param clients settings with which Kafka's clients reach this cluster now; they may read every topic
- * @param registry reaches the built-in schema registry for the topic of a given name
+ * @param isWanted whether a topic still exists and is still configured for this table, as of the call; may block
+ * @param clients the current Kafka client settings for this cluster, with permission to read every topic
+ * @param registry provides the built-in schema registry for a given topic name
  */
 public record TableHost(
         String warehouse,

@@ -209,11 +209,9 @@ public final class TableKeys {
         return name.startsWith(PREFIX) || name.startsWith(FORMER_PREFIX);
     }
 
-
-
     /**
-     * What a topic's configuration says about its table, by the names of {@link #TOPIC_CONFIG_DEF}; these are stronger than aliases. Names
-     * that nobody knows stay. {@link #BUILT_IN_REGISTRY} becomes an empty URL.
+     * Extracts the table settings from a topic's configuration, keyed by the names of {@link #TOPIC_CONFIG_DEF}, which take precedence over
+     * aliases. Unknown names are retained. {@link #BUILT_IN_REGISTRY} becomes an empty URL.
      */
     public static Map<String, String> settings(Map<String, String> configs) {
         Map<String, String> settings = new TreeMap<>();
@@ -260,7 +258,7 @@ public final class TableKeys {
                         .anyMatch(name -> hasSchemas(settings.getOrDefault(name, "")));
     }
 
-    /** Throws InvalidConfigurationException if there is a name that nobody knows, or Kafka's ConfigException for a value of another type. */
+    /** Throws InvalidConfigurationException for an unknown name, or Kafka's ConfigException for a value of the wrong type. */
     public static void checkTypes(Map<String, String> settings) {
         BrokerPool.parse(settings.getOrDefault(BROKERS, ""));
         settings.forEach((name, value) -> {

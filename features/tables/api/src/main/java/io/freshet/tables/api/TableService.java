@@ -13,12 +13,12 @@ public interface TableService extends AutoCloseable {
     void publish(Collection<TopicTable> topics);
 
     /**
-     * How far the table of a topic is, whoever publishes it: by partition, the first offset that it has not. Partitions, and tables,
-     * of which nothing is published yet are missing.
+     * Returns the first unpublished offset of each partition, regardless of which server publishes the table. Partitions and tables with
+     * nothing published yet are omitted.
      */
     CompletableFuture<Map<Integer, Long>> publishedOffsets(TopicTable topic);
 
-    /** How the tables of these topics are, as far as that can be told now, in the same order. */
+    /** Returns the currently known state of each topic's table, in the order of {@code topics}. */
     CompletableFuture<List<TableState>> states(List<TopicTable> topics);
 
     /** What the table of a topic holds; nothing if there is none yet. */
@@ -41,8 +41,8 @@ public interface TableService extends AutoCloseable {
     /** By topic, the number of writers of the latest commit, for the tables that this broker commits. */
     Map<String, Integer> writerCounts();
 
-    /** Answers a request of Iceberg's REST protocol. */
-    CompletableFuture<Reply> answer(Request request);
+    /** Handles a request of Iceberg's REST protocol. */
+    CompletableFuture<Reply> handle(Request request);
 
     /** What was read is committed first, if that is possible within a few seconds. */
     @Override

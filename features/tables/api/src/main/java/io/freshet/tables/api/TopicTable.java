@@ -4,10 +4,10 @@ package io.freshet.tables.api;
 import java.util.Map;
 
 /**
- * A topic that is to be a table.
+ * A topic that is configured to have a table.
  *
- * @param topicId in Kafka's text form; a topic that was deleted and created anew has another one
- * @param settings all of the topic's settings {@code table.*}, by their names
+ * @param topicId in Kafka's text form; it changes if the topic is deleted and re-created
+ * @param settings all {@code table.*} settings of the topic, by name
  */
 public record TopicTable(String topic, String topicId, Map<String, String> settings) {
     /** An entry that the broker adds to the settings if the table must not be published. Its value is the reason. */

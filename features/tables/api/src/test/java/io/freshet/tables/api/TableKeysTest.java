@@ -29,7 +29,7 @@ class TableKeysTest {
     }
 
     @Test
-    void whatNobodyKnowsIsRefused() {
+    void whatNobodyKnowsIsRejected() {
         TableKeys.checkTypes(Map.of("table.enable", "true", "table.lag.ms", "5"));
         assertThatThrownBy(() -> TableKeys.checkTypes(Map.of("table.enabled", "true")))
                 .isInstanceOf(InvalidConfigurationException.class)

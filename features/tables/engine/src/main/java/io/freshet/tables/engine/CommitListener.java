@@ -17,7 +17,7 @@ public interface CommitListener {
      */
     default void added(int files, OptionalLong oldestTimestampMs) {}
 
-    /** Somebody else has moved the table's offsets first; the records are read again. */
+    /** Called if another writer changed the table's offsets first. The records are read again. */
     default void conflicted() {}
 
     /** Reports how many dead letters the table has, when the publisher starts and after each commit. */

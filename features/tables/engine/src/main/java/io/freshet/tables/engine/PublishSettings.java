@@ -47,7 +47,7 @@ public record PublishSettings(
         return new PublishSettings(topic, table, RowSettings.of(settings), false, false, TypeMapping.V2);
     }
 
-    /** How records were read into {@code table}, as far as it tells. */
+    /** The settings with which records were read into {@code table}, to the extent that the table records them. */
     public static Map<String, String> of(Table table) {
         Map<String, String> settings = new HashMap<>();
         settings.put(RowSettings.ENVELOPE, table.properties().getOrDefault(ENVELOPE, Envelope.none.name()));

@@ -7,18 +7,18 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.batch.Round;
 import io.freshet.tables.engine.batch.Screening;
-import io.freshet.tables.engine.batch.Written;
+import io.freshet.tables.engine.batch.WrittenFiles;
 import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.History;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.Rewrites;
-import io.freshet.tables.engine.commit.RightOfWay;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.index.DeleteMode;
@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes a topic's records into a table, each of them once. It may be stopped at any moment, and several may run: the table takes
- * a commit only if it follows the one before, and whoever starts asks the table how far it is. Lives in the thread that runs it.
+ * Writes each record of a topic to a table exactly once. A publisher may be stopped at any time, and several may run concurrently: the
+ * table accepts a commit only if it follows the previous one, and each publisher starts from the offsets in the table. Confined to the
+ * thread that runs it.
  */
 public final class Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -61,7 +62,7 @@ public final class Publisher {
     private final Randomness randomness;
     private final CommitStream stream;
     private final History history;
-    private final RightOfWay corrections;
+    private final CommitPriority corrections;
     private final DeadLetters deadLetters;
     private final PublisherParts parts;
     private final SplitRounds splits;
@@ -71,7 +72,7 @@ public final class Publisher {
     /** @param letters where records go that do not fit */
     Publisher(
             Table table,
-            LetterTable letters,
+            DeadLetterTable letters,
             TopicLog log,
             PublishSettings settings,
             PublisherParts parts,
@@ -84,7 +85,7 @@ public final class Publisher {
         this.randomness = randomness;
         stream = new CommitStream(table);
         history = new History(table);
-        corrections = new RightOfWay(table);
+        corrections = new CommitPriority(table);
         deadLetters = new DeadLetters(letters);
         this.parts = parts;
         splits = new SplitRounds(
@@ -93,10 +94,10 @@ public final class Publisher {
     }
 
     /**
-     * Publishes until {@code isStopped}, or until the table has caught up if the settings say so; what was read is committed
-     * before. FENCED if another publisher takes over, INVALID if somebody has to decide something.
+     * Publishes until {@code isStopped} or, if so configured, until the table has caught up. Commits the records that it has read before it
+     * returns. Fails with FENCED if another publisher takes over, and with INVALID if an operator must intervene.
      *
-     * @param listener hears of each commit
+     * @param listener notified of each commit
      */
     public void run(BooleanSupplier isStopped, CommitListener listener) {
         TopicIdentity topic = log.identity();
@@ -122,7 +123,7 @@ public final class Publisher {
         while (!isDone) {
             try {
                 listener.entered(Stage.OPENING);
-                if (corrections.isAsked()) {
+                if (corrections.isRequested()) {
                     corrections.give(clock, isStopped);
                     position = stream.read();
                 }
@@ -144,11 +145,11 @@ public final class Publisher {
                 listener.entered(Stage.READING);
                 boolean maySplit =
                         !screening.isOn() && !log.isMerging() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
-                Optional<Written> written =
+                Optional<WrittenFiles> written =
                         maySplit ? splits.write(position.head(), from, ranges, isStopped) : Optional.empty();
                 Optional<FreshetException> blocker = Optional.empty();
                 if (written.isEmpty()) {
-                    SoloRound solo = soloRound(decoders, from);
+                    SingleWriterRound solo = soloRound(decoders, from);
                     written = solo.write(() -> isCaughtUp(targets), isStopped, listener);
                     blocker = solo.round().blocker().or(log::blocker);
                 }
@@ -175,8 +176,8 @@ public final class Publisher {
                 failures = 0;
             } catch (FreshetException e) {
                 failures++;
-                boolean isPassing = e.kind().isRetriable() || e.kind() == ErrorKind.MISSING;
-                if (!isPassing || failures == MAX_FAILURES || registryWait.wasEnded()) {
+                boolean isTransient = e.kind().isRetriable() || e.kind() == ErrorKind.MISSING;
+                if (!isTransient || failures == MAX_FAILURES || registryWait.wasEnded()) {
                     throw e;
                 }
                 LOG.atLevel(listener.handlesFailures() || failures > 1 ? Level.DEBUG : Level.WARN)
@@ -210,7 +211,7 @@ public final class Publisher {
         });
     }
 
-    private SoloRound soloRound(Decoders decoders, Map<Integer, PartitionProgress> from) {
+    private SingleWriterRound soloRound(Decoders decoders, Map<Integer, PartitionProgress> from) {
         Round round = new Round(
                 table,
                 settings.rows(),
@@ -218,7 +219,7 @@ public final class Publisher {
                 deadLetters,
                 randomness.nextUuid().toString(),
                 from);
-        return new SoloRound(round, log, from, splits.takeSoloLength(), screening, clock);
+        return new SingleWriterRound(round, log, from, splits.takeSoloLength(), screening, clock);
     }
 
     private boolean isCaughtUp(Map<Integer, OffsetRange> targets) {
@@ -238,7 +239,7 @@ public final class Publisher {
 
     /** The position after the commit; empty if another publisher was faster. */
     private Optional<TablePosition> commit(
-            TopicIdentity topic, long epoch, TablePosition position, Written written, CommitListener listener) {
+            TopicIdentity topic, long epoch, TablePosition position, WrittenFiles written, CommitListener listener) {
         if (written.to().equals(position.head().map(StreamHead::partitions).orElse(Map.of()))) {
             return Optional.of(position);
         }
@@ -265,7 +266,7 @@ public final class Publisher {
     /** @param from the progress before the commit */
     private void committed(
             Map<Integer, PartitionProgress> from,
-            Written written,
+            WrittenFiles written,
             Duration writing,
             Duration committing,
             CommitListener listener) {
@@ -301,7 +302,7 @@ public final class Publisher {
     }
 
     /** Without a history, a commit that succeeded and was followed by another one looks like a rejected one, so its files must stay. */
-    private void discardRejected(Written written) {
+    private void discardRejected(WrittenFiles written) {
         if (TableTraits.of(table).hasHistory()) {
             written.discard().run();
         }

@@ -21,7 +21,7 @@ import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.util.SnapshotUtil;
 import org.slf4j.LoggerFactory;
 
-/** Snapshots of a table that say how far it was, and the way back to them. Used by one thread. */
+/** Lists the snapshots of a table that record offsets, and rolls back to them. Not thread-safe. */
 public final class TableHistory {
     private final Table table;
 

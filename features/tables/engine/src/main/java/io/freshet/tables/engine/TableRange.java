@@ -23,10 +23,10 @@ public record TableRange(LogPoint from, LogPoint to) {
     public static final TableRange WHOLE = new TableRange(LogPoint.parse("earliest"), LogPoint.parse("latest"));
 
     /**
-     * What the commits have counted in this range, by partition. It grows to where commits have ended: only there counts and digests are
-     * known. INVALID if nothing of it is published.
+     * Returns the committed counts for this range, by partition. The range is extended to commit boundaries, because counts and digests are
+     * known only there. Fails with INVALID if no part of it is published.
      *
-     * @param topic tells the offsets of times
+     * @param topic resolves timestamps to offsets
      */
     public Map<Integer, PartitionProgress> counted(Table table, StreamHead head, Optional<TopicLog> topic) {
         if (KeyColumns.of(table).isPresent()) {

@@ -12,14 +12,14 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.ForeignChange;
 import io.freshet.tables.engine.commit.Rewrites;
+import io.freshet.tables.engine.deadletters.DeadLetterLayout;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterLayout;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.retype.WrongColumns;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.KeyColumns;
@@ -52,12 +52,12 @@ public final class Tables {
     /**
      * Publishes a topic until {@code isStopped}; see {@link Publisher#run}.
      *
-     * @param folder a local warehouse, made if it is new
+     * @param dir a local warehouse, made if it is new
      * @param indexDirectory keeps key indexes between calls
      * @param client settings of Kafka's clients: servers and how to log in
      */
     public static void publish(
-            Path folder,
+            Path dir,
             Optional<Path> indexDirectory,
             PublishSettings settings,
             Map<String, ?> client,
@@ -65,7 +65,7 @@ public final class Tables {
             CommitListener listener) {
         try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
             log.identity();
-            try (Warehouse warehouse = Warehouse.create(folder);
+            try (Warehouse warehouse = Warehouse.create(dir);
                     KeyIndexes indexes = indexDirectory
                             .map(directory -> KeyIndexes.in(directory, Clock.system()))
                             .orElseGet(KeyIndexes::temporary)) {
@@ -114,17 +114,17 @@ public final class Tables {
         Table table = warehouse.open(settings.table());
         RegistryWait wait = new RegistryWait(Clock.system(), mustFinish, true);
         // A writer can outlive its topic and table, and must not create or claim their dead-letter table then.
-        Warehouse making = warehouse.makingTablesWhile(
+        Warehouse creating = warehouse.creatingTablesWhile(
                 () -> log.identity().id().equals(task.basis().topicId())
                         && warehouse.find(settings.table()).map(Table::uuid).equals(Optional.of(table.uuid())));
-        return new PartWriter(table, letters(making, settings.table()), log, settings.rows(), Clock.system())
+        return new PartWriter(table, letters(creating, settings.table()), log, settings.rows(), Clock.system())
                 .write(task, () -> Decoders.of(settings.topic(), table, settings.rows(), wait), mustFinish);
     }
 
     /** The same for tables that are open. */
     public static void publish(
             Table table,
-            LetterTable letters,
+            DeadLetterTable letters,
             TopicLog log,
             PublishSettings settings,
             BooleanSupplier isStopped,
@@ -137,9 +137,9 @@ public final class Tables {
     }
 
     /** The dead letters of a table. */
-    public static LetterTable letters(Warehouse warehouse, TableName main) {
+    public static DeadLetterTable letters(Warehouse warehouse, TableName main) {
         TableName name = main.deadLetters();
-        return new LetterTable() {
+        return new DeadLetterTable() {
             @Override
             public Optional<Table> find() {
                 return warehouse.find(name);
@@ -147,7 +147,7 @@ public final class Tables {
 
             @Override
             public Table openOrCreate() {
-                return warehouse.openOrCreate(name, new NewTable(LetterLayout.schema(), Map.of()));
+                return warehouse.openOrCreate(name, new NewTable(DeadLetterLayout.schema(), Map.of()));
             }
         };
     }
@@ -181,10 +181,10 @@ public final class Tables {
     }
 
     /**
-     * Proves that a table has each record once.
+     * Verifies that a table contains each record exactly once.
      *
-     * @param client settings of Kafka's clients, to compare with the topic too; empty: only what the table says
-     * @param settings of the registry, by the names of {@link RowSettings}, if rows of its formats are replaced by key
+     * @param client Kafka client settings for a comparison with the topic; if empty, only the table is checked
+     * @param settings the registry settings, named as in {@link RowSettings}, for upsert tables that use a registry format
      */
     public static TableReport verify(
             Warehouse warehouse,
@@ -235,22 +235,24 @@ public final class Tables {
     }
 
     /** Looks after a table and its dead letters; returns what was done by the names of both. MISSING if there is no such table. */
-    public static Map<String, Upkeep.Done> maintain(Warehouse warehouse, TableName name, Upkeep.Limits limits) {
+    public static Map<String, TableMaintenance.Done> maintain(
+            Warehouse warehouse, TableName name, TableMaintenance.Limits limits) {
         Table table = warehouse.open(name);
-        Upkeep upkeep = new Upkeep(Clock.system(), Randomness.secure(), limits);
-        return Warehouse.changing(() -> maintain(table, letters(warehouse, name), upkeep));
+        TableMaintenance maintenance = new TableMaintenance(Clock.system(), Randomness.secure(), limits);
+        return Warehouse.changing(() -> maintain(table, letters(warehouse, name), maintenance));
     }
 
     /** The same, if the table is there yet. */
-    public static void maintain(Warehouse warehouse, TableName name, Upkeep upkeep) {
-        warehouse.find(name).ifPresent(table -> maintain(table, letters(warehouse, name), upkeep));
+    public static void maintain(Warehouse warehouse, TableName name, TableMaintenance maintenance) {
+        warehouse.find(name).ifPresent(table -> maintain(table, letters(warehouse, name), maintenance));
     }
 
     /** The same for a table that is open. */
-    static Map<String, Upkeep.Done> maintain(Table table, LetterTable letters, Upkeep upkeep) {
-        Map<String, Upkeep.Done> done = new LinkedHashMap<>();
+    static Map<String, TableMaintenance.Done> maintain(
+            Table table, DeadLetterTable letters, TableMaintenance maintenance) {
+        Map<String, TableMaintenance.Done> done = new LinkedHashMap<>();
         Rewrites.align(table); // compaction with the columns of another snapshot would lose values
-        done.put(table.name(), upkeep.run(table, Set.of()));
+        done.put(table.name(), maintenance.run(table, Set.of()));
         letters.find().ifPresent(found -> {
             // The newest commit may name a file of letters that is still to be added.
             Set<String> kept = new HashSet<>();
@@ -262,7 +264,7 @@ public final class Tables {
                         head.deadLetters().ifPresent(kept::add);
                         head.withdrawn().ifPresent(kept::add);
                     });
-            done.put(found.name(), upkeep.run(found, kept));
+            done.put(found.name(), maintenance.run(found, kept));
         });
         return done;
     }
@@ -277,7 +279,7 @@ public final class Tables {
         return new TableHistory(warehouse.open(name)).snapshots();
     }
 
-    /** Sets a table back to a snapshot, with its offsets. INVALID if it has none with this id that says how far it was. */
+    /** Rolls a table and its offsets back to a snapshot. Fails with INVALID if no snapshot with this ID records offsets. */
     public static TableSnapshot rollBack(Warehouse warehouse, TableName name, long snapshotId) {
         return Warehouse.changing(() -> new TableHistory(warehouse.open(name)).rollBack(snapshotId));
     }

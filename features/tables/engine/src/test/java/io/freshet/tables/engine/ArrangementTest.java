@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How files are divided and sorted. */
 class ArrangementTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("raw", "json");
 
@@ -57,7 +57,7 @@ class ArrangementTest {
         orders.topic.add(
                 0, null, "{\"id\": 1, \"kind\": \"a\", \"at\": \"2025-12-31T23:59:59Z\", \"name\": \"Äpfel\"}");
         orders.topic.add(0, null, "{\"id\": 3, \"kind\": \"b\", \"at\": \"2026-01-01T00:00:00Z\", \"name\": \"x\"}");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.publish(warehouse);
             assertThat(partitions(orders.table(warehouse))).hasSize(2);
             assertThat(partitions(orders.table(warehouse))).containsExactly(first, second);
@@ -70,7 +70,7 @@ class ArrangementTest {
     @Test
     void partitionsMayChangeAndColumnsMayComeLater() throws IOException {
         orders.settings.put("table.partition.by", "kind");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.topic.add(0, null, "{\"id\": 1}");
             orders.publish(warehouse);
             assertThat(orders.table(warehouse).spec().isUnpartitioned()).isTrue();
@@ -102,7 +102,7 @@ class ArrangementTest {
         for (String row : List.of("2, \"price\": 1", "3, \"price\": 9", "1, \"price\": 1")) {
             orders.topic.add(0, null, "{\"id\": " + row + "}");
         }
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.publish(warehouse);
             Table table = orders.table(warehouse);
             FileScanTask file = table.newScan().planFiles().iterator().next();

@@ -20,7 +20,7 @@ import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.repair.Backfill;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Rewrite;
@@ -60,8 +60,8 @@ class CatalogDialectsTest {
     private static final TableIdentifier LETTERS = TableIdentifier.of("topics", "orders__dlq");
 
     /** Every file that no snapshot refers to is old enough to be deleted. */
-    private static final Upkeep UPKEEP =
-            new Upkeep(Clock.system(), Randomness.secure(), new Upkeep.Limits(1 << 20, Duration.ofDays(-1)));
+    private static final TableMaintenance MAINTENANCE = new TableMaintenance(
+            Clock.system(), Randomness.secure(), new TableMaintenance.Limits(1 << 20, Duration.ofDays(-1)));
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
 
@@ -214,7 +214,7 @@ class CatalogDialectsTest {
         compactAndExpire(ORDERS);
         long before = files();
 
-        assertThat(UPKEEP.run(warehouse.load(ORDERS), Set.of()).orphans()).isZero();
+        assertThat(MAINTENANCE.run(warehouse.load(ORDERS), Set.of()).orphans()).isZero();
         assertThatThrownBy(this::backfill).hasMessageContaining("its catalog keeps no snapshot history");
         assertThat(warehouse.drop(PublishedTopic.NAME)).isTrue();
         assertThat(files()).isEqualTo(before);

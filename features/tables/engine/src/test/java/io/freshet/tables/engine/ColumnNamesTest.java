@@ -121,7 +121,7 @@ class ColumnNamesTest {
     }
 
     @Test
-    void recordsBeyondALimitSayWhichAndWhatToDo() {
+    void recordsBeyondALimitReportWhichAndWhatToDo() {
         ColumnsFixture columns = new ColumnsFixture(warehouse, Map.of());
         Map.of(
                         nested("{'a':", "}", ColumnLimits.MAX_DEPTH + 1),

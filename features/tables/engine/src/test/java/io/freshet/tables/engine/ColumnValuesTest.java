@@ -138,7 +138,7 @@ class ColumnValuesTest {
     }
 
     @Test
-    void aFractionAfterIntegersSaysWhatToDo() {
+    void aFractionAfterIntegersExplainsWhatToDo() {
         ColumnsFixture columns = new ColumnsFixture(warehouse, Map.of());
         columns.convert("{'price': 5}");
         assertThat(columns.convertTogether("{'price': 5.0}", "{'price': 5.5}"))

@@ -3,11 +3,11 @@ package io.freshet.tables.engine;
 
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class ColumnsFixture {
 
     ColumnsFixture(Table stored, Map<String, String> settings) {
         RowSettings rows = RowSettings.of(settings);
-        table = new GrowingTable(stored, WantedArrangement.of(rows));
+        table = new GrowingTable(stored, ConfiguredArrangement.of(rows));
         converter = new RowConverter(table, Decoders.of(stored, rows, () -> true), false);
     }
 
@@ -57,7 +57,7 @@ final class ColumnsFixture {
         return texts;
     }
 
-    private static String text(Converted converted) {
+    private static String text(ConvertedRecord converted) {
         Record row = converted.row();
         return row == null ? converted.reason() : text(row);
     }

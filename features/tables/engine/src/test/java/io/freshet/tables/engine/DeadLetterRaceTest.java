@@ -16,10 +16,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The table of dead letters follows the main one, whoever comes late or has an old epoch. */
+/** The dead-letter table stays consistent with the main table, even if a writer is late or has a stale epoch. */
 class DeadLetterRaceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
 
@@ -30,7 +30,7 @@ class DeadLetterRaceTest {
 
     @Test
     void aPublisherThatKnowsAnOldCommitTakesNoNewerLettersBack() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publish(warehouse, "no JSON");
             CommitStream late = new CommitStream(orders.table(warehouse));
             StreamHead old = late.read().head().orElseThrow();
@@ -46,7 +46,7 @@ class DeadLetterRaceTest {
 
     @Test
     void lettersFollowACorrectionWhoseEpochIsBelowTheirOwn() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publish(warehouse, "no JSON");
             long first = orders.table(warehouse).currentSnapshot().snapshotId();
             publish(warehouse, "no JSON either");

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Conversion of upsert tables between equality deletes and position deletes, while their publishers go on. */
-class DeleteConversionTest extends PositionUpkeepFixture {
+class DeleteConversionTest extends PositionMaintenanceFixture {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     @Tag("slow")

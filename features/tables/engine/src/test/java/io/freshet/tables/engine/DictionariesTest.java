@@ -19,9 +19,9 @@ class DictionariesTest {
     private final PublishedTopic orders = new PublishedTopic("string", "json");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    /** Each value of {@code mail} comes ten times, so Parquet by itself would keep a dictionary for it. */
+    /** Each value of {@code mail} occurs ten times, so Parquet would use a dictionary for it by default. */
     private List<String> publishAndFindDictionaries(Warehouse warehouse) throws IOException {
         orders.topic.recordsPerPoll = 500;
         for (int i = 0; i < 6_000; i++) {
@@ -30,7 +30,7 @@ class DictionariesTest {
         }
         orders.publish(warehouse);
         assertThat(orders.check(warehouse).findings()).isEmpty();
-        try (Stream<Path> all = Files.walk(folder);
+        try (Stream<Path> all = Files.walk(directory);
                 ParquetFileReader file = ParquetFileReader.open(
                         new LocalInputFile(all.filter(one -> one.toString().endsWith(".parquet"))
                                 .findFirst()
@@ -44,7 +44,7 @@ class DictionariesTest {
 
     @Test
     void aColumnWhoseFirstValuesAllDifferGetsNone() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(publishAndFindDictionaries(warehouse))
                     .contains("who.shop", "_key")
                     .doesNotContain("who.mail");
@@ -53,7 +53,7 @@ class DictionariesTest {
 
     @Test
     void aPropertyOfTheTableDecidesOtherwise() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.table(warehouse)
                     .updateProperties()
                     .set("write.parquet.dict-encoding-enabled.column.who.mail", "true")

@@ -8,7 +8,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.commit.Claim;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Rewrite;
 import io.freshet.tables.engine.repair.TableRepair;
@@ -173,7 +173,7 @@ class ErasureTest extends RewriteFixture {
                 .deleteWith(file -> {})
                 .commit();
 
-        Tables.maintain(warehouse, NAME, new Upkeep.Limits(1 << 20, Duration.ofDays(-1)));
+        Tables.maintain(warehouse, NAME, new TableMaintenance.Limits(1 << 20, Duration.ofDays(-1)));
 
         assertThat(erased).doesNotExist();
     }

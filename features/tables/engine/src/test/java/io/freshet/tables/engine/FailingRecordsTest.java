@@ -8,7 +8,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.batch.Trial;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.formats.Decoded;
+import io.freshet.tables.engine.formats.DecodedValue;
 import io.freshet.tables.engine.formats.Decoder;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.settings.RowSettings;
@@ -33,13 +33,13 @@ class FailingRecordsTest {
     private final PublishedTopic orders = new PublishedTopic("string", "json");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Warehouse warehouse;
 
     @BeforeEach
     void open() {
-        warehouse = Warehouse.create(folder);
+        warehouse = Warehouse.create(directory);
     }
 
     @AfterEach
@@ -116,7 +116,7 @@ class FailingRecordsTest {
         Decoders real = Decoders.of(table, settings, () -> true);
         Decoder failing = new Decoder() {
             @Override
-            public Decoded decode(byte[] bytes) {
+            public DecodedValue decode(byte[] bytes) {
                 return switch (new String(bytes, StandardCharsets.UTF_8)) {
                     case "large" -> throw new OutOfMemoryError();
                     default -> real.values().decode(bytes);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Values of JSON in columns, and dead letters, through whole publishers. */
 class FieldsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
     private final MemoryTopic topic = orders.topic;
@@ -28,7 +28,7 @@ class FieldsTest {
         topic.add(0, "a", "{\"id\": 1, \"price\": 5, \"who\": {\"name\": \"Zoë 🦊 \\u0000\"}}");
         topic.add(0, "b", "{\"id\": 2, \"price\": 5.5, \"tags\": [\"x\", null], \"none\": null, \"empty\": {}}");
         topic.add(0, "c", null);
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(orders.publish(warehouse)).containsExactly(new CommitReport(3, 3, 0));
             topic.add(0, "d", "{\"id\": 3, \"who\": {\"mail\": \"z@y\", \"age\": 7}}");
             orders.publish(warehouse);
@@ -57,7 +57,7 @@ class FieldsTest {
         topic.add(0, "f", "{\"x\": \"\\ud83e\"}");
         topic.add(0, "g", "[1]");
         topic.add(0, "h", "{\"id\": 2}");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(orders.publish(warehouse)).containsExactly(new CommitReport(2, 2, 2, 6, 0));
             assertThat(orders.rows(warehouse)).containsExactly("0/0 [_key=a, id=1]", "0/9 [_key=h, id=2]");
             assertThat(orders.letters(warehouse))
@@ -88,14 +88,14 @@ class FieldsTest {
                 topic.add(0, "k", isFitting ? "{\"f" + random.nextInt(life + 1) + "\": " + i + "}" : "life " + life);
                 records++;
             }
-            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, random.nextInt(60))) {
+            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(directory, random.nextInt(60))) {
                 orders.publish(warehouse);
             } catch (FaultyWarehouse.Killed e) {
                 kills++;
             }
         }
         assertThat(kills).isPositive();
-        try (Warehouse warehouse = Warehouse.open(folder)) {
+        try (Warehouse warehouse = Warehouse.open(directory)) {
             orders.publish(warehouse);
             List<String> letters = orders.letters(warehouse);
             List<String> all = new ArrayList<>(letters);
@@ -111,7 +111,7 @@ class FieldsTest {
 
     @Test
     void aRollbackTakesItsDeadLettersAlong() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             topic.add(0, "a", "first");
             orders.publish(warehouse);
             Table table = orders.table(warehouse);

@@ -117,7 +117,7 @@ final class MemoryTopic {
         from.records.headMap(offset).clear();
     }
 
-    void createAnew() {
+    void recreate() {
         id = "second";
         partitions.replaceAll((partition, before) -> new Partition());
     }
@@ -138,7 +138,7 @@ final class MemoryTopic {
         return new Reader(false);
     }
 
-    /** Gives records in small pieces, as a consumer may. */
+    /** Returns records in small batches, as a consumer may. */
     private final class Reader implements TopicLog {
         private final Map<Integer, Long> positions = new HashMap<>();
         private final boolean givesAborted;

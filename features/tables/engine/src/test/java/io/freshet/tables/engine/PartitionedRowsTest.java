@@ -24,7 +24,7 @@ class PartitionedRowsTest {
             "'m': {'a b': 'c', '': null}, 'dec': -0.01");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private List<String> publish(String partitions) throws IOException {
         PublishedTopic orders = new PublishedTopic("string", "json");
@@ -33,7 +33,7 @@ class PartitionedRowsTest {
         for (int i = 0; i < FIELDS.size(); i++) {
             orders.topic.add(0, "k", ("{'the-id': " + i + ", " + FIELDS.get(i) + "}").replace('\'', '"'));
         }
-        try (Warehouse warehouse = Warehouse.create(folder.resolve("w" + partitions.length()))) {
+        try (Warehouse warehouse = Warehouse.create(directory.resolve("w" + partitions.length()))) {
             orders.publish(warehouse);
             assertThat(orders.check(warehouse).findings()).isEmpty();
             List<String> outcomes = new ArrayList<>(orders.rows(warehouse));

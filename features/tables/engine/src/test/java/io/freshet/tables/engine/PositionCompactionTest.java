@@ -8,8 +8,8 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.catalog.FaultyWarehouse;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.commit.Rearranging;
-import io.freshet.tables.engine.commit.RightOfWay;
+import io.freshet.tables.engine.commit.CommitPriority;
+import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.index.DeleteMode;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compaction of tables that delete rows by position, while their publishers go on. {@code -Dfreshet.upkeep.seeds} runs more seeds. */
 @Tag("slow")
 @Tag("tables")
-class PositionCompactionTest extends PositionUpkeepFixture {
+class PositionCompactionTest extends PositionMaintenanceFixture {
     @ParameterizedTest
     @CsvSource({"2, false", "2, true", "3, true"})
     void compactionFinishesUnderSteadyUpdates(int formatVersion, boolean isArranged) {
@@ -45,7 +45,7 @@ class PositionCompactionTest extends PositionUpkeepFixture {
 
         assertThat(lsn).as("updates during the compaction").isGreaterThan(before);
         assertThat(dataFiles()).doesNotContainAnyElementsOf(old);
-        assertThat(new RightOfWay(table()).isAsked()).isFalse();
+        assertThat(new CommitPriority(table()).isRequested()).isFalse();
         check();
         update(KEYS);
         check();
@@ -176,7 +176,7 @@ class PositionCompactionTest extends PositionUpkeepFixture {
             throw new CommitFailedException("the retry of a proxy has failed");
         })) {
             assertThat(compact(repeating).filesBefore()).isEqualTo(4);
-            Rearranging manifests = new Rearranging(orders.table(repeating));
+            MaintenanceCommit manifests = new MaintenanceCommit(orders.table(repeating));
             assertThatThrownBy(() ->
                             manifests.commit(view -> view.rewriteManifests().clusterBy(file -> "")))
                     .isInstanceOf(CommitStateUnknownException.class);

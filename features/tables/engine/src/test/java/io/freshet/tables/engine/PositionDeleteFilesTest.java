@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How position delete files and deletion vectors are merged, read, expired and upgraded. */
-class PositionDeleteFilesTest extends PositionUpkeepFixture {
+class PositionDeleteFilesTest extends PositionMaintenanceFixture {
     @Test
     @Tag("slow")
     @Tag("tables")
@@ -76,7 +76,7 @@ class PositionDeleteFilesTest extends PositionUpkeepFixture {
         if (isForeign) {
             table().expireSnapshots().commit();
         } else {
-            upkeep(Duration.ofSeconds(-10)).run(table(), Set.of());
+            maintenance(Duration.ofSeconds(-10)).run(table(), Set.of());
         }
         assertThat(table().snapshots()).hasSize(1);
         check();

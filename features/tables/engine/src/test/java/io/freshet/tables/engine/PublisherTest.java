@@ -37,7 +37,7 @@ class PublisherTest {
     private static final TableName NAME = TableName.parse("topics.orders");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final MemoryTopic topic = new MemoryTopic("orders");
 
@@ -86,7 +86,7 @@ class PublisherTest {
         topic.add(0, "", null);
         topic.addGap(0, 1);
         topic.add(1, "b", "2");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(publish(warehouse)).containsExactly(new CommitReport(4, 4, 4));
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string)))
                     .containsExactly("0/0 a=1", "0/4 null=Grüße", "0/5 =null", "1/0 b=2");
@@ -121,19 +121,19 @@ class PublisherTest {
                 topic.add(random.nextInt(2), "k" + life, "v" + i);
                 topic.addGap(random.nextInt(2), random.nextInt(2));
             }
-            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, random.nextInt(60))) {
+            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(directory, random.nextInt(60))) {
                 publish(warehouse, settings(Duration.ZERO, false));
             } catch (FaultyWarehouse.Killed e) {
                 kills++;
             }
-            try (Warehouse warehouse = Warehouse.open(folder)) {
+            try (Warehouse warehouse = Warehouse.open(directory)) {
                 Table table = table(warehouse, ColumnFormat.string);
                 assertThat(topic.rows()).as("seed %d, life %d", seed, life).containsAll(TableRows.of(table));
                 assertThat(TableRows.of(table)).doesNotHaveDuplicates();
             }
         }
         assertThat(kills).isPositive();
-        try (Warehouse warehouse = Warehouse.open(folder)) {
+        try (Warehouse warehouse = Warehouse.open(directory)) {
             publish(warehouse);
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string))).isEqualTo(topic.rows());
             assertThat(check(warehouse).findings()).isEmpty();
@@ -150,7 +150,7 @@ class PublisherTest {
             List<Future<?>> runs = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 runs.add(threads.submit(() -> {
-                    try (Warehouse warehouse = Warehouse.create(folder)) {
+                    try (Warehouse warehouse = Warehouse.create(directory)) {
                         publish(warehouse, settings(Duration.ZERO, false));
                     } catch (FreshetException e) {
                         assertThat(e.kind()).as(e.toString()).isEqualTo(ErrorKind.FENCED);
@@ -163,7 +163,7 @@ class PublisherTest {
         } finally {
             threads.shutdownNow();
         }
-        try (Warehouse warehouse = Warehouse.open(folder)) {
+        try (Warehouse warehouse = Warehouse.open(directory)) {
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string))).isEqualTo(topic.rows());
             assertThat(check(warehouse).findings()).isEmpty();
         }
@@ -176,7 +176,7 @@ class PublisherTest {
         for (int i = 0; i < 400; i++) {
             topic.add(0, "k", "v" + i);
         }
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             Table table = table(warehouse, ColumnFormat.string);
             table.updateProperties()
                     .set("history.expire.max-snapshot-age-ms", "1")
@@ -193,7 +193,7 @@ class PublisherTest {
     @Test
     void lostRecordsStopItUntilSomebodyAcceptsThat() throws IOException {
         topic.add(0, "a", "1");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publish(warehouse);
             topic.add(0, "a", "2");
             topic.add(0, "a", "3");
@@ -211,9 +211,9 @@ class PublisherTest {
     }
 
     @Test
-    void aFolderMayHaveAnyName() throws IOException {
+    void aDirectoryMayHaveAnyName() throws IOException {
         topic.add(0, "a", "1");
-        Path odd = folder.resolve("Bestände 100%25 # neu");
+        Path odd = directory.resolve("Bestände 100%25 # neu");
         try (Warehouse warehouse = Warehouse.create(odd)) {
             publish(warehouse);
         }
@@ -227,9 +227,9 @@ class PublisherTest {
     @Test
     void anotherTopicOfTheSameNameDoesNotGetIntoTheTable() {
         topic.add(0, "a", "1");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publish(warehouse);
-            topic.createAnew();
+            topic.recreate();
             topic.add(0, "b", "2");
             assertThatThrownBy(() -> publish(warehouse))
                     .hasMessageContaining("with ID first")
@@ -241,7 +241,7 @@ class PublisherTest {
     @Test
     void bytesThatAreNoTextStopATableOfTextIfItIsToHalt() throws IOException {
         topic.add(0, null, new byte[] {(byte) 0xff});
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             PublishSettings halting = PublishSettings.of("orders", NAME, Map.of("table.errors", "halt"))
                     .endingWhenCaughtUp(true);
             assertThatThrownBy(() -> publish(warehouse, halting))
@@ -256,7 +256,7 @@ class PublisherTest {
     void theCheckFindsRowsThatAreMissingDoubledOrChanged() {
         topic.add(0, "a", "1");
         topic.add(0, "a", "2");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publish(warehouse);
             Table table = table(warehouse, ColumnFormat.string);
             DataFile file = table.newScan().planFiles().iterator().next().file();

@@ -16,8 +16,8 @@ import io.freshet.tables.engine.catalog.NewTable;
 import io.freshet.tables.engine.catalog.QuorumCatalog;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
-import io.freshet.tables.engine.query.Moment;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
+import io.freshet.tables.engine.query.AsOf;
 import io.freshet.tables.engine.query.QueryRows;
 import io.freshet.tables.engine.query.SqlSession;
 import io.freshet.tables.engine.store.StoreFiles;
@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** SQL over tables as publishers leave them and as others change them. */
 class QueryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
     private Warehouse warehouse;
@@ -67,7 +67,7 @@ class QueryTest {
 
     @BeforeEach
     void open() throws SQLException {
-        warehouse = Warehouse.create(folder.resolve("a folder's [*] tables"));
+        warehouse = Warehouse.create(directory.resolve("a folder's [*] tables"));
         duck = DriverManager.getConnection("jdbc:duckdb:");
     }
 
@@ -78,13 +78,13 @@ class QueryTest {
     }
 
     /** The rows, each as its values with a | between them. */
-    private List<String> ask(String sql, Moment moment) throws IOException {
+    private List<String> query(String sql, AsOf moment) throws IOException {
         List<String> found = new ArrayList<>();
         SqlSession session = new SqlSession(
                 warehouse,
                 duck,
-                new SqlSession.Settings(Files.createTempDirectory(folder, "query"), maxCopyBytes, moment));
-        session.ask(sql, Long.MAX_VALUE, false, new QueryRows() {
+                new SqlSession.Settings(Files.createTempDirectory(directory, "query"), maxCopyBytes, moment));
+        session.query(sql, Long.MAX_VALUE, false, new QueryRows() {
             @Override
             public void begin(List<Column> columns) {}
 
@@ -96,8 +96,8 @@ class QueryTest {
         return found;
     }
 
-    private List<String> ask(String sql) throws IOException {
-        return ask(sql, Moment.NOW);
+    private List<String> query(String sql) throws IOException {
+        return query(sql, AsOf.NOW);
     }
 
     @Test
@@ -111,7 +111,7 @@ class QueryTest {
                 .set(TableProperties.DEFAULT_NAME_MAPPING, NameMappingParser.toJson(MappingUtil.create(table.schema())))
                 .commit();
         for (int n = 1; n <= 5; n++) {
-            Path file = folder.resolve(n + ".parquet");
+            Path file = directory.resolve(n + ".parquet");
             try (Connection other = DriverManager.getConnection("jdbc:duckdb:");
                     Statement statement = other.createStatement()) {
                 statement.execute(
@@ -130,13 +130,16 @@ class QueryTest {
         table.updateSchema().renameColumn("n", "amount").commit();
         String sql = "select born, sum(amount) from orders where _kafka.partition = 9 group by born";
 
-        assertThat(ask(sql)).containsExactly("2020-02-03|15");
+        assertThat(query(sql)).containsExactly("2020-02-03|15");
         assertThat(orders.check(warehouse).findings())
                 .containsExactly("Partition 9: 5 rows are not recorded in any commit");
-        assertThat(Tables.maintain(warehouse, PublishedTopic.NAME, new Upkeep.Limits(1 << 20, Duration.ofDays(3)))
+        assertThat(Tables.maintain(
+                                warehouse,
+                                PublishedTopic.NAME,
+                                new TableMaintenance.Limits(1 << 20, Duration.ofDays(3)))
                         .values())
                 .allMatch(done -> done.filesBefore() >= 5);
-        assertThat(ask(sql)).containsExactly("2020-02-03|15");
+        assertThat(query(sql)).containsExactly("2020-02-03|15");
     }
 
     @Test
@@ -162,12 +165,12 @@ class QueryTest {
         orders.topic.add(0, "k2", "{\"n\": 5000000000, \"a\": 0.5, \"who\": {\"name\": \"it's 'x'\", \"age\": 3}}");
         orders.publish(warehouse);
 
-        assertThat(ask("select n, a, b, who.name, who.age, tags, _key from topics.orders order by _kafka.offset"))
+        assertThat(query("select n, a, b, who.name, who.age, tags, _key from topics.orders order by _kafka.offset"))
                 .containsExactly("1|null|old|Zoë|null|[{'tag': x}]|k", "5000000000|0.5|null|it's 'x'|3|null|k2");
-        assertThat(ask("select column_name from (describe topics.orders) limit 1"))
+        assertThat(query("select column_name from (describe topics.orders) limit 1"))
                 .containsExactly("n");
         duck = reopened();
-        assertThat(ask("select a, who.\"first name\" from orders", new Moment(before, null)))
+        assertThat(query("select a, who.\"first name\" from orders", new AsOf(before, null)))
                 .containsExactly("old|Zoë");
     }
 
@@ -194,11 +197,11 @@ class QueryTest {
         orders.topic.add(0, "k0", "{\"id\": 0, \"round\": 2}");
         orders.topic.add(0, "k1", (String) null);
         orders.publish(warehouse);
-        assertThat(ask("select id, round from topics.orders order by id")).containsExactly("0|2", "2|1", "3|1");
+        assertThat(query("select id, round from topics.orders order by id")).containsExactly("0|2", "2|1", "3|1");
 
         deletePosition(warehouse.open(PublishedTopic.NAME), 3);
         duck = reopened();
-        assertThat(ask("select id, round from topics.orders order by id")).containsExactly("0|2", "2|1");
+        assertThat(query("select id, round from topics.orders order by id")).containsExactly("0|2", "2|1");
     }
 
     /** As engines do it that delete rows with a WHERE. */
@@ -209,7 +212,7 @@ class QueryTest {
         }
         orders.publish(warehouse);
         deletePosition(warehouse.open(PublishedTopic.NAME), 1);
-        assertThat(ask("select id from topics.orders order by id")).containsExactly("0", "2", "3");
+        assertThat(query("select id from topics.orders order by id")).containsExactly("0", "2", "3");
     }
 
     /** In the oldest file of the table. */
@@ -244,22 +247,22 @@ class QueryTest {
         warehouse.openOrCreate(
                 new TableName(List.of("shop", "in €", "prices")),
                 new NewTable(new Schema(NestedField.optional(1, "price", Types.DecimalType.of(9, 2))), Map.of()));
-        assertThat(ask("show tables")).containsExactly("shop.\"in €\".prices", "topics.orders");
-        assertThat(ask("with prices as (select 2 as price) select id, p.price, q.price from Orders, prices p"
+        assertThat(query("show tables")).containsExactly("shop.\"in €\".prices", "topics.orders");
+        assertThat(query("with prices as (select 2 as price) select id, p.price, q.price from Orders, prices p"
                         + " left join shop.\"in €\".prices q on true;"))
                 .containsExactly("1|2|null");
-        assertThatThrownBy(() -> ask("select * from topics.order"))
+        assertThatThrownBy(() -> query("select * from topics.order"))
                 .hasMessageContaining("topics.order")
                 .hasMessageContaining("shop.\"in €\".prices, topics.orders");
-        assertThatThrownBy(() -> ask("select ix from orders")).hasMessageContaining("\"ix\" not found");
-        assertThatThrownBy(() -> ask("select cast('x' as int)")).hasMessage("Could not convert string 'x' to INT32");
-        assertThatThrownBy(() -> ask("drop table orders")).hasMessageContaining("start with SELECT");
-        assertThatThrownBy(() -> ask("select 1; select 2")).hasMessageContaining("one at a time");
+        assertThatThrownBy(() -> query("select ix from orders")).hasMessageContaining("\"ix\" not found");
+        assertThatThrownBy(() -> query("select cast('x' as int)")).hasMessage("Could not convert string 'x' to INT32");
+        assertThatThrownBy(() -> query("drop table orders")).hasMessageContaining("start with SELECT");
+        assertThatThrownBy(() -> query("select 1; select 2")).hasMessageContaining("one at a time");
     }
 
     @Test
     void filesOfAnObjectStoreAreCopiedWithinALimit() throws IOException {
-        String uri = folder.resolve("store").toUri().toString();
+        String uri = directory.resolve("store").toUri().toString();
         try (SchedulerThread scheduler = Threads.scheduler("test");
                 ObjectStore store = ObjectStores.open(
                         uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
@@ -272,9 +275,9 @@ class QueryTest {
             warehouse = other;
             orders.topic.add(0, "k", "{\"id\": 1}");
             orders.publish(warehouse);
-            assertThatThrownBy(() -> ask("select id from orders")).hasMessageContaining("--max-copy-mb");
+            assertThatThrownBy(() -> query("select id from orders")).hasMessageContaining("--max-copy-mb");
             maxCopyBytes = 1 << 20;
-            assertThat(ask("select id from orders")).containsExactly("1");
+            assertThat(query("select id from orders")).containsExactly("1");
         }
     }
 }

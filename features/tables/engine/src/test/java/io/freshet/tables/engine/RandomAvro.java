@@ -32,7 +32,7 @@ import org.apache.avro.generic.GenericData;
 import org.apache.avro.util.TimePeriod;
 import org.jspecify.annotations.Nullable;
 
-/** Generates Avro schemas and values, each with what the manual says that the table contains for it. */
+/** Generates Avro schemas and values, each with the documented table contents for it. */
 final class RandomAvro {
     private static final Type NULL = new Type(Schema.create(Schema.Type.NULL), () -> new Sample(null, CellCheck.NULL));
 

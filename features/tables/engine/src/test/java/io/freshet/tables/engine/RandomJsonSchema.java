@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Generates JSON Schemas and conforming values, each with what the manual says that the table contains for it. */
+/** Generates JSON Schemas and conforming values, each with the documented table contents for it. */
 final class RandomJsonSchema {
     private static final String ADDRESS = "https://shop.example/schemas/";
     private static final Sample NULL = new Sample(null, CellCheck.NULL);

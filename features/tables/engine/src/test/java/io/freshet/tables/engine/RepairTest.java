@@ -11,8 +11,8 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFilter;
 import io.freshet.tables.engine.repair.Backfill;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Replay;
@@ -45,7 +45,7 @@ class RepairTest {
     private static final LogPoint LATEST = LogPoint.parse("latest");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
 
@@ -69,17 +69,17 @@ class RepairTest {
         return backfill(warehouse).run(orders.topic.open(), from, to, () -> false, progress -> {});
     }
 
-    private void requireSound(Warehouse warehouse) {
+    private void requireIntact(Warehouse warehouse) {
         assertThat(orders.check(warehouse).findings()).isEmpty();
     }
 
     @Test
     void rowsOfAbortedRecordsAreFoundAndGoWithASeekButThoseOfCompactedOnesAreRight() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             add(10);
             orders.publish(warehouse);
             orders.topic.compactAway(0, 2);
-            requireSound(warehouse);
+            requireIntact(warehouse);
 
             orders.topic.abort(0, 6);
             orders.topic.abort(0, 7);
@@ -90,7 +90,7 @@ class RepairTest {
             new Seek(orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure())
                     .run(orders.topic.open(), LogPoint.parse("0:6"));
             orders.publish(warehouse);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             assertThat(orders.rows(warehouse)).hasSize(7);
         }
     }
@@ -124,40 +124,40 @@ class RepairTest {
 
     @Test
     void lettersThatFitNowBecomeRowsAndTheOthersStay() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             assertThat(orders.letters(warehouse)).hasSize(2);
             assertThat(replay(warehouse)
-                            .run(LetterFilter.ALL, orders.topic::open)
+                            .run(DeadLetterFilter.ALL, orders.topic::open)
                             .rows())
                     .isZero();
             fixColumn(warehouse);
-            Replay.Done done = replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
+            Replay.Done done = replay(warehouse).run(DeadLetterFilter.ALL, orders.topic::open);
             assertThat(done.rows()).isEqualTo(1);
             assertThat(done.stay()).hasSize(1);
             assertThat(orders.letters(warehouse)).hasSize(1);
             assertThat(orders.rows(warehouse)).hasSize(6).contains("0/5 [_key=b, v=true]");
-            requireSound(warehouse);
+            requireIntact(warehouse);
             assertThat(replay(warehouse)
-                            .run(LetterFilter.ALL, orders.topic::open)
+                            .run(DeadLetterFilter.ALL, orders.topic::open)
                             .rows())
                     .as("once")
                     .isZero();
             orders.topic.add(0, "b", "bad again");
             orders.publish(warehouse);
             assertThat(orders.letters(warehouse)).hasSize(2);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
     void aRollbackBehindAReplayBringsItsLettersBack() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             TableHistory history = new TableHistory(orders.table(warehouse));
             long before = history.snapshots().get(0).id();
             fixColumn(warehouse);
-            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
+            replay(warehouse).run(DeadLetterFilter.ALL, orders.topic::open);
             new TableHistory(orders.table(warehouse)).rollBack(before);
             add(1); // its column has another type now
             orders.publish(warehouse);
@@ -168,12 +168,12 @@ class RepairTest {
                     .retainLast(1)
                     .commit();
             assertThat(orders.letters(warehouse)).hasSize(3);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             assertThat(replay(warehouse)
-                            .run(LetterFilter.ALL, orders.topic::open)
+                            .run(DeadLetterFilter.ALL, orders.topic::open)
                             .rows())
                     .isEqualTo(1);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
@@ -187,41 +187,41 @@ class RepairTest {
     /** Dies at file operations all along the way, and another replay or a publisher comes next. */
     @Test
     void aReplayThatIsKilledAtAnyMomentLosesAndDoublesNothing() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
         }
         int kills = 0;
         for (int life = 0; life < 6; life++) {
             boolean isBoolean = life % 2 == 0;
-            try (Warehouse warehouse = Warehouse.open(folder)) {
+            try (Warehouse warehouse = Warehouse.open(directory)) {
                 orders.topic.add(0, "c", isBoolean ? "{\"v\": true}" : "{\"v\": 2}");
                 orders.publish(warehouse);
                 replaceColumn(warehouse, "v" + life, isBoolean ? Types.BooleanType.get() : Types.LongType.get());
             }
-            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, 8 + 10 * life)) {
-                replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
+            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(directory, 8 + 10 * life)) {
+                replay(warehouse).run(DeadLetterFilter.ALL, orders.topic::open);
             } catch (RuntimeException | FaultyWarehouse.Killed e) {
                 requireKilled(e);
                 kills++;
             }
-            try (Warehouse warehouse = Warehouse.open(folder)) {
+            try (Warehouse warehouse = Warehouse.open(directory)) {
                 assertThat(orders.check(warehouse).findings())
                         .as("life %d", life)
                         .isEmpty();
             }
         }
         assertThat(kills).isPositive();
-        try (Warehouse warehouse = Warehouse.open(folder)) {
-            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
+        try (Warehouse warehouse = Warehouse.open(directory)) {
+            replay(warehouse).run(DeadLetterFilter.ALL, orders.topic::open);
             assertThat(orders.rows(warehouse).size() + orders.letters(warehouse).size())
                     .isEqualTo(orders.topic.rows().size());
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
-    void aBackfillMendsWhatWasDeletedByMistakeAndKeepsTheRest() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+    void aBackfillRepairsWhatWasDeletedByMistakeAndKeepsTheRest() throws IOException {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             orders.topic.addGap(0, 2);
             add(2);
@@ -236,27 +236,27 @@ class RepairTest {
             assertThat(done.lost()).isZero();
             assertThat(orders.rows(warehouse)).isEqualTo(rows);
             assertThat(orders.letters(warehouse)).hasSize(2);
-            requireSound(warehouse);
+            requireIntact(warehouse);
 
             // The topic has deleted the first records; their rows stay when the whole range is written again.
             orders.topic.deleteBefore(0, 2);
             assertThat(backfill(warehouse, EARLIEST, LATEST).orElseThrow().lost())
                     .isZero();
             assertThat(orders.rows(warehouse)).isEqualTo(rows);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             add(1);
             orders.publish(warehouse);
             assertThat(backfill(warehouse, LogPoint.parse("0:11"), LATEST)
                             .orElseThrow()
                             .rows())
                     .isEqualTo(1);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
     void aPublisherGoesOnWhileABackfillRuns() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             boolean[] hasWritten = new boolean[1];
             backfill(warehouse).run(orders.topic.open(), EARLIEST, LATEST, () -> false, progress -> {
@@ -267,14 +267,14 @@ class RepairTest {
                 }
             });
             assertThat(orders.rows(warehouse)).hasSize(7);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             assertThat(orders.publish(warehouse)).isEmpty();
         }
     }
 
     @Test
     void aBackfillDoesNotTurnRowsIntoDeadLettersUnasked() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             fixColumn(warehouse);
             List<String> rows = orders.rows(warehouse);
@@ -282,24 +282,24 @@ class RepairTest {
                     .hasMessageContaining("3 records that are currently rows")
                     .hasMessageContaining("--accept-dead-letters");
             assertThat(orders.rows(warehouse)).isEqualTo(rows);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             backfill(warehouse)
                     .acceptingDeadLetters(true)
                     .run(orders.topic.open(), EARLIEST, LATEST, () -> false, progress -> {});
             assertThat(orders.letters(warehouse)).hasSize(5);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     private long files() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(".parquet")).count();
         }
     }
 
     @Test
     void anAbortedBackfillLeavesNothingAndCannotCommit() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             List<String> rows = orders.rows(warehouse);
             long files = files();
@@ -317,24 +317,24 @@ class RepairTest {
             assertThat(Claim.of(orders.table(warehouse))).isEmpty();
             assertThat(orders.rows(warehouse)).isEqualTo(rows);
             assertThat(files()).isEqualTo(files);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
     void aBackfillThatIsKilledAtAnyMomentIsRepeated() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
         }
         int kills = 0;
         for (int life = 0; life < 6; life++) {
-            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, 8 + 15 * life)) {
+            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(directory, 8 + 15 * life)) {
                 backfill(warehouse, EARLIEST, LATEST);
             } catch (RuntimeException | FaultyWarehouse.Killed e) {
                 requireKilled(e);
                 kills++;
             }
-            try (Warehouse warehouse = Warehouse.open(folder)) {
+            try (Warehouse warehouse = Warehouse.open(directory)) {
                 assertThat(orders.check(warehouse).findings())
                         .as("life %d", life)
                         .isEmpty();
@@ -343,22 +343,22 @@ class RepairTest {
             }
         }
         assertThat(kills).isPositive();
-        try (Warehouse warehouse = Warehouse.open(folder)) {
+        try (Warehouse warehouse = Warehouse.open(directory)) {
             backfill(warehouse, EARLIEST, LATEST);
             assertThat(orders.rows(warehouse).size() + orders.letters(warehouse).size())
                     .isEqualTo(orders.topic.rows().size());
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
     void severalMayFollowTheSameReplayAtATime() throws Exception {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             fixColumn(warehouse);
             Table letters = Tables.letters(warehouse, PublishedTopic.NAME).openOrCreate();
             long before = letters.currentSnapshot().snapshotId();
-            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
+            replay(warehouse).run(DeadLetterFilter.ALL, orders.topic::open);
             StreamHead after =
                     new CommitStream(orders.table(warehouse)).read().head().orElseThrow();
             // As if the letters had not followed yet.
@@ -380,13 +380,13 @@ class RepairTest {
                 threads.shutdownNow();
             }
             assertThat(orders.letters(warehouse)).hasSize(1);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
     @Test
     void aTableIsSetAheadAndBack() throws IOException {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             add(5);
             Seek seek = new Seek(
@@ -396,7 +396,7 @@ class RepairTest {
             seek.run(orders.topic.open(), LogPoint.parse("0:9"));
             orders.publish(warehouse);
             assertThat(orders.rows(warehouse)).hasSize(8);
-            requireSound(warehouse);
+            requireIntact(warehouse);
             // Commits have ended at 3 and 6.
             assertThat(seek.run(orders.topic.open(), LogPoint.parse("0:4")))
                     .containsEntry(0, new Seek.Step(12, 3, 0, 7));
@@ -404,7 +404,7 @@ class RepairTest {
             orders.publish(warehouse);
             assertThat(orders.rows(warehouse)).hasSize(10);
             assertThat(orders.letters(warehouse)).hasSize(2);
-            requireSound(warehouse);
+            requireIntact(warehouse);
         }
     }
 
@@ -412,7 +412,7 @@ class RepairTest {
     @Test
     void rowsThatReplaceOthersComeAgainFromTheBeginning() throws IOException {
         orders.settings.put("table.mode", "upsert");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             orders.topic.add(0, "a", null);
             orders.topic.add(0, "c", "{\"v\": 7}");
@@ -428,7 +428,7 @@ class RepairTest {
             assertThat(orders.rows(warehouse)).isEmpty();
             orders.publish(warehouse);
             assertThat(orders.rows(warehouse)).containsExactly("0/5 [_key=b, v=true]");
-            requireSound(warehouse);
+            requireIntact(warehouse);
             orders.topic.deleteBefore(0, 2);
             assertThatThrownBy(() -> seek.run(orders.topic.open(), EARLIEST))
                     .hasMessageContaining("has already deleted its earliest records");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.CommitStream;
-import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.repair.Backfill;
 import io.freshet.tables.engine.repair.LogPoint;
@@ -78,11 +78,11 @@ final class RepairedTopic {
     }
 
     Replay.Done replay(Warehouse warehouse) {
-        return repair(warehouse).replay().run(LetterFilter.ALL, topic::open);
+        return repair(warehouse).replay().run(DeadLetterFilter.ALL, topic::open);
     }
 
     Replay.Done replay(Warehouse warehouse, long from, long to) {
-        LetterFilter filter = new LetterFilter(
+        DeadLetterFilter filter = new DeadLetterFilter(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(from),

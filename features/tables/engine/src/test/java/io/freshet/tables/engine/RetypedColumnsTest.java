@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.repair.Rewrite;
 import io.freshet.tables.engine.repair.TableRepair;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.verify.LetterCheck;
+import io.freshet.tables.engine.verify.DeadLetterCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,7 +73,7 @@ class RetypedColumnsTest {
     }
 
     private static List<String> findings(SchemaTopic topic) {
-        return LetterCheck.addTo(topic.published.check(topic.warehouse), topic.warehouse, PublishedTopic.NAME)
+        return DeadLetterCheck.addTo(topic.published.check(topic.warehouse), topic.warehouse, PublishedTopic.NAME)
                 .findings();
     }
 
@@ -197,8 +197,8 @@ class RetypedColumnsTest {
                     topic.warehouse,
                     PublishSettings.of("orders", PublishedTopic.NAME, topic.published.settings),
                     Randomness.secure());
-            assertThat(repair.replay().discard(LetterFilter.ALL)).isOne();
-            assertThat(repair.replay().discard(LetterFilter.ALL)).isZero();
+            assertThat(repair.replay().discard(DeadLetterFilter.ALL)).isOne();
+            assertThat(repair.replay().discard(DeadLetterFilter.ALL)).isZero();
             assertThat(topic.letters()).isEmpty();
             write(topic, 1, "int32", "8");
             assertThat(values(topic)).endsWith("8").hasSize(mode.equals("upsert") ? 1 : 2);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.tables.api.WrongColumn;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.formats.TypeMapping;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.repair.Rewrite;
 import io.freshet.tables.engine.retype.WrongColumns;
 import java.io.IOException;
@@ -143,7 +143,7 @@ class RewriteTest extends RewriteFixture {
         publish();
         assertThat(rows()).containsExactly(right(0, 1, 0), right(1, 2, 1), right(2, 3, 2));
         assertValid();
-        Tables.maintain(warehouse, NAME, new Upkeep.Limits(1 << 20, Duration.ZERO));
+        Tables.maintain(warehouse, NAME, new TableMaintenance.Limits(1 << 20, Duration.ZERO));
         assertValid();
     }
 
@@ -175,7 +175,7 @@ class RewriteTest extends RewriteFixture {
 
         command().run(orders.topic.open(), NOTHING, () -> false, message -> {
             if (message.startsWith("Converted")) {
-                Tables.maintain(warehouse, NAME, new Upkeep.Limits(1 << 20, Duration.ZERO));
+                Tables.maintain(warehouse, NAME, new TableMaintenance.Limits(1 << 20, Duration.ZERO));
             }
         });
 

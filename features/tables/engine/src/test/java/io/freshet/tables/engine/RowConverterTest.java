@@ -10,8 +10,8 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.formats.Change;
-import io.freshet.tables.engine.formats.Converted;
-import io.freshet.tables.engine.formats.Decoded;
+import io.freshet.tables.engine.formats.ConvertedRecord;
+import io.freshet.tables.engine.formats.DecodedValue;
 import io.freshet.tables.engine.formats.Decoder;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
@@ -31,9 +31,9 @@ class RowConverterTest {
     @TempDir
     Path directory;
 
-    private static Iterable<Converted> convert(
-            Warehouse warehouse, int count, IntFunction<Object> field, Consumer<List<Converted>> onSlice) {
-        Decoder decoder = bytes -> new Decoded(Map.of("v", field.apply(bytes[0])), null, true, Change.WRITE);
+    private static Iterable<ConvertedRecord> convert(
+            Warehouse warehouse, int count, IntFunction<Object> field, Consumer<List<ConvertedRecord>> onSlice) {
+        Decoder decoder = bytes -> new DecodedValue(Map.of("v", field.apply(bytes[0])), null, true, Change.WRITE);
         GrowingTable table = new GrowingTable(new PublishedTopic("raw", "json").table(warehouse), Arrangement.NONE);
         List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -53,7 +53,7 @@ class RowConverterTest {
         try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(convert(warehouse, 3, field, slice -> {}).iterator())
                     .toIterable()
-                    .extracting(Converted::reason)
+                    .extracting(ConvertedRecord::reason)
                     .containsExactly(
                             "The record cannot be converted because of an unexpected error: java.lang.IllegalStateException: a bug",
                             "The record or its schema is nested too deeply to be converted",

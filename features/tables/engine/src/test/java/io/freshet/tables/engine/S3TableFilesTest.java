@@ -13,7 +13,7 @@ import io.freshet.tables.engine.catalog.CatalogErrors;
 import io.freshet.tables.engine.catalog.ExternalRestServer;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -74,7 +74,10 @@ class S3TableFilesTest {
             InputFile neighbor = write(
                     warehouse.openOrCreate(TableName.parse("topics.orders_v2"), ColumnFormat.raw, ColumnFormat.raw));
 
-            new Upkeep(Clock.system(), Randomness.secure(), new Upkeep.Limits(1 << 20, Duration.ofDays(-1)))
+            new TableMaintenance(
+                            Clock.system(),
+                            Randomness.secure(),
+                            new TableMaintenance.Limits(1 << 20, Duration.ofDays(-1)))
                     .run(table, Set.of());
             assertThat(table.io().newInputFile(orphan.location()).exists()).isFalse();
             assertThat(orders.check(warehouse).findings()).isEmpty();

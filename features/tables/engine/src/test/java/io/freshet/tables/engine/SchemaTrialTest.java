@@ -8,7 +8,7 @@ import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.formats.SchemaTrial;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ class SchemaTrialTest {
     private static Optional<String> rejection(SchemaTopic topic, String type, String text) {
         RowSettings settings = RowSettings.of(topic.published.settings);
         return SchemaTrial.rejection(
-                new GrowingTable(topic.table(), WantedArrangement.of(settings)),
+                new GrowingTable(topic.table(), ConfiguredArrangement.of(settings)),
                 settings,
                 false,
                 new RegisteredSchema(type, text.replace('\'', '"'), List.of()));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Values whose schemas a registry has. */
 class SchemasTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestRegistry registry;
 
@@ -105,7 +105,7 @@ class SchemasTest {
         orders.topic.add(0, null, withId(id, new byte[] {2}));
         orders.topic.add(0, null, withId(99, new byte[] {2}));
         orders.topic.add(0, null, new byte[] {1, 2});
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.publish(warehouse);
             assertThat(orders.rows(warehouse))
                     .containsExactly("0/0 [id=7, name=Zoë 🦊, day=1970-01-02, at=1970-01-01T00:00:01.500Z, uid=" + uid
@@ -127,7 +127,7 @@ class SchemasTest {
                 field("id", "\"long\""), "{\"name\": \"buyer\", \"type\": \"string\", \"aliases\": [\"customer\"]}");
         int first = registry.register("orders-value", "AVRO", old);
         PublishedTopic orders = topic("avro");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.topic.add(0, null, withId(first, avro(old, "{\"id\": 1, \"customer\": \"a\"}")));
             orders.publish(warehouse);
             int second = registry.register("orders-value", "AVRO", renamed);
@@ -153,7 +153,7 @@ class SchemasTest {
         PublishedTopic orders = topic("avro");
         orders.topic.add(0, null, withId(id, avro(schema, "{\"id\": 1}")));
         registry.fail(2);
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             assertThat(orders.publish(warehouse))
                     .containsExactly(
                             new CommitReport(1, 1, 0, 0, 0, new SchemaIds(List.of(), List.of(Integer.toString(id)))));
@@ -169,7 +169,7 @@ class SchemasTest {
         registry.register("orders", "AVRO", first);
         PublishedTopic orders = topic("avro");
         orders.settings.put("table.schema.subject", "orders");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.topic.add(0, null, new byte[] {2});
             orders.publish(warehouse);
             registry.register("orders", "AVRO", second);
@@ -181,7 +181,7 @@ class SchemasTest {
     }
 
     @Test
-    void aSchemaOfJsonSaysWhatTextMeans() throws IOException {
+    void aSchemaOfJsonSpecifiesWhatTextMeans() throws IOException {
         int id = registry.register("orders-value", "JSON", """
                 {"type": "object", "properties": {
                   "id": {"type": "integer"},
@@ -195,7 +195,7 @@ class SchemasTest {
                 "{\"id\": 1, \"price\": 5, \"at\": \"2026-01-02T03:04:05+01:00\", \"who\": {\"name\": \"Z\"}, \"more\": 1}";
         orders.topic.add(0, null, withId(id, json.getBytes(StandardCharsets.UTF_8)));
         orders.topic.add(0, null, withId(id, "{\"id\": \"one\"}".getBytes(StandardCharsets.UTF_8)));
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.publish(warehouse);
             assertThat(orders.rows(warehouse))
                     .containsExactly("0/0 [id=1, price=5.0, at=2026-01-02T02:04:05Z, who=[name=Z], more=1]");
@@ -261,7 +261,7 @@ class SchemasTest {
             output.writeString(2, "b");
             output.writeString(10, "c");
         });
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.topic.add(0, null, withId(first, old));
             orders.publish(warehouse);
             orders.topic.add(0, null, withId(second, renamed));

@@ -161,8 +161,8 @@ final class SimulatedWriters implements Writers, Clock {
                         .orElse(earlier.get(0));
                 return Optional.of(tamper.apply(own, stale));
             }
-            int[] questions = {0};
-            Optional<WriteResult> result = run(own, () -> questions[0]++ > 0 && random.nextInt(4) == 0);
+            int[] requests = {0};
+            Optional<WriteResult> result = run(own, () -> requests[0]++ > 0 && random.nextInt(4) == 0);
             if (result.isEmpty() || fault == Fault.DIES_AFTER_WRITING) {
                 throw died();
             }

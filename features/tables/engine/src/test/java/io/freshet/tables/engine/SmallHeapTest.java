@@ -28,17 +28,17 @@ class SmallHeapTest {
     private static final int KEYS = 600;
 
     @Test
-    void manyPartitionsAreOneFileEachInASmallHeap(@TempDir Path folder) throws Exception {
-        run(SmallHeapTest.class, "-Xmx64m", folder);
+    void manyPartitionsAreOneFileEachInASmallHeap(@TempDir Path directory) throws Exception {
+        run(SmallHeapTest.class, "-Xmx64m", directory);
     }
 
     @Test
-    void manyTablesShareASmallHeap(@TempDir Path folder) throws Exception {
-        run(ManyTables.class, "-Xmx96m", folder);
+    void manyTablesShareASmallHeap(@TempDir Path directory) throws Exception {
+        run(ManyTables.class, "-Xmx96m", directory);
     }
 
-    private static void run(Class<?> main, String heap, Path folder) throws Exception {
-        Path output = folder.resolve("output");
+    private static void run(Class<?> main, String heap, Path directory) throws Exception {
+        Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         heap,
@@ -48,7 +48,7 @@ class SmallHeapTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         main.getName(),
-                        folder.resolve("warehouse").toString())
+                        directory.resolve("warehouse").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

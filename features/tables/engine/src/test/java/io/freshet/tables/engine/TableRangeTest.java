@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three commits of five offsets each: three rows, a dead letter and a gap. */
 class TableRangeTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final PublishedTopic orders = new PublishedTopic("string", "json");
     private final List<DataFile> files = new ArrayList<>();
@@ -35,7 +35,7 @@ class TableRangeTest {
 
     @BeforeEach
     void publish() throws IOException {
-        warehouse = Warehouse.create(folder);
+        warehouse = Warehouse.create(directory);
         for (int commit = 0; commit < 3; commit++) {
             List.of("{\"v\": 1}", "no JSON", "{\"v\": 2}", "{\"v\": 3}")
                     .forEach(value -> orders.topic.add(0, "a", value));

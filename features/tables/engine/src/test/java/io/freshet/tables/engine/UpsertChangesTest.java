@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.commit.Rearranging;
+import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.repair.Rewrite;
 import io.freshet.tables.engine.rows.RowKeys;
@@ -290,7 +290,7 @@ class UpsertChangesTest {
         long compacted = table.currentSnapshot().parentId();
         table.manageSnapshots().rollbackTo(withDeletes.snapshotId()).commit();
 
-        assertThat(new Rearranging(table)
+        assertThat(new MaintenanceCommit(table)
                         .commitOnLatest(
                                 compacted,
                                 (transaction, latest) ->

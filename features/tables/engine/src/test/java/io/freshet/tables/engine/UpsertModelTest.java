@@ -7,7 +7,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.FaultyWarehouse;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -252,7 +252,8 @@ class UpsertModelTest {
     }
 
     static void compact(Table iceberg) {
-        new Upkeep(Clock.system(), Randomness.secure(), new Upkeep.Limits(1 << 20, Duration.ofDays(1)))
+        new TableMaintenance(
+                        Clock.system(), Randomness.secure(), new TableMaintenance.Limits(1 << 20, Duration.ofDays(1)))
                 .compact(iceberg);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tables.engine.catalog.FaultyWarehouse;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.commit.RightOfWay;
+import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.repair.LogPoint;
 import java.io.IOException;
@@ -81,7 +81,7 @@ class UpsertRepairModelTest {
             Runnable publisher = () -> {
                 if (commits[0]-- > 0) {
                     // as if its round had begun before the repair asked it to wait
-                    new RightOfWay(orders.published.table(warehouse)).end();
+                    new CommitPriority(orders.published.table(warehouse)).end();
                     publish(warehouse, 3, false);
                 }
             };

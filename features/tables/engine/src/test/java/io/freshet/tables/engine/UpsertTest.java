@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Rows that are replaced by key. */
 class UpsertTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static PublishedTopic topic(String keyFormat, String valueFormat) {
         PublishedTopic topic = new PublishedTopic(keyFormat, valueFormat);
@@ -40,7 +40,7 @@ class UpsertTest {
         orders.topic.add(0, "b", "1");
         orders.topic.add(0, "a", "2");
         orders.topic.add(0, null, "no key");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.publish(warehouse);
             assertThat(TableRows.of(orders.table(warehouse))).containsExactly("0/1 b=1", "0/2 a=2");
             assertThat(orders.letters(warehouse)).singleElement().asString().contains("key must not be null");
@@ -80,7 +80,7 @@ class UpsertTest {
     void anExistingTableKeepsItsDeletesAndRejectsAnotherSetting() {
         PublishedTopic orders = topic("string", "string");
         orders.settings.put("table.deletes", "keys");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             for (int i = 0; i < 2; i++) {
                 orders.topic.add(0, "a", "1");
                 orders.publish(warehouse);
@@ -104,7 +104,7 @@ class UpsertTest {
         PublishedTopic orders = topic("json", "json");
         orders.settings.put("table.key.columns", "id,shop");
         orders.settings.put("table.partition.by", "kind");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             orders.topic.add(0, "{\"id\": 1, \"shop\": \"s\"}", "{\"id\": 1, \"shop\": \"s\", \"kind\": \"a\"}");
             orders.topic.add(0, "{\"id\": 2, \"shop\": \"s\"}", "{\"id\": 2, \"shop\": \"s\", \"kind\": \"a\"}");
             orders.publish(warehouse);
@@ -132,7 +132,7 @@ class UpsertTest {
             if (mode.equals("upsert")) {
                 orders.settings.put("table.key.columns", "id");
             }
-            try (Warehouse warehouse = Warehouse.create(folder.resolve(mode))) {
+            try (Warehouse warehouse = Warehouse.create(directory.resolve(mode))) {
                 orders.topic.add(0, "{\"id\": 1}", change("c", "null", "{\"id\": 1, \"v\": \"a\"}"));
                 orders.topic.add(0, "{\"id\": 2}", change("r", "null", "{\"id\": 2, \"v\": \"b\"}"));
                 orders.publish(warehouse);
@@ -179,13 +179,13 @@ class UpsertTest {
                     expected.put(key, value);
                 }
             }
-            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, random.nextInt(80))) {
+            try (Warehouse warehouse = FaultyWarehouse.dyingAfter(directory, random.nextInt(80))) {
                 orders.publish(warehouse);
             } catch (FaultyWarehouse.Killed e) {
                 // The next life goes on.
             }
         }
-        try (Warehouse warehouse = Warehouse.open(folder)) {
+        try (Warehouse warehouse = Warehouse.open(directory)) {
             orders.publish(warehouse);
             assertThat(TableRows.of(orders.table(warehouse)))
                     .extracting(row -> row.substring(row.indexOf(' ') + 1))

@@ -43,7 +43,7 @@ class UpsertVerifyTest {
     private final PublishedTopic orders = new PublishedTopic("string", "string");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Warehouse warehouse;
     private KeyIndexes indexes;
@@ -51,8 +51,8 @@ class UpsertVerifyTest {
     @BeforeEach
     void open() {
         orders.settings.put("table.mode", "upsert");
-        warehouse = Warehouse.create(folder.resolve("tables"));
-        indexes = KeyIndexes.in(folder.resolve("keys"), Clock.system());
+        warehouse = Warehouse.create(directory.resolve("tables"));
+        indexes = KeyIndexes.in(directory.resolve("keys"), Clock.system());
     }
 
     @AfterEach
@@ -96,8 +96,8 @@ class UpsertVerifyTest {
 
     private void swapInIndex(String one, String other) throws Exception {
         indexes.close();
-        IndexDamage.swap(folder.resolve("keys"), one, other);
-        indexes = KeyIndexes.in(folder.resolve("keys"), Clock.system());
+        IndexDamage.swap(directory.resolve("keys"), one, other);
+        indexes = KeyIndexes.in(directory.resolve("keys"), Clock.system());
     }
 
     /** Replaces the table's only delete file by one that deletes the row of {@code key}. */

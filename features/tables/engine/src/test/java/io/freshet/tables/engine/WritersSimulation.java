@@ -9,7 +9,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.index.KeyIndexes;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.split.WriteResult;
 import io.freshet.tables.engine.split.WriteTask;
 import java.io.IOException;
@@ -121,7 +121,7 @@ final class WritersSimulation implements AutoCloseable {
                 .endingWhenCaughtUp(true);
     }
 
-    /** A writer whose table has moved on gives up at once, instead of waiting in real time. */
+    /** A writer whose table has advanced stops immediately instead of waiting in real time. */
     private WriteResult write(WriteTask task, BooleanSupplier mustFinish) {
         boolean hasMoved = new CommitStream(orders.table(warehouse))
                 .peek()
@@ -165,7 +165,7 @@ final class WritersSimulation implements AutoCloseable {
             case 1 -> publishUntilKilled();
             case 2 -> rollBack();
             case 3 ->
-                new Upkeep(writers, ids, new Upkeep.Limits(1 << 20, Duration.ofDays(3)))
+                new TableMaintenance(writers, ids, new TableMaintenance.Limits(1 << 20, Duration.ofDays(3)))
                         .compact(orders.table(warehouse));
             default -> produce(10);
         }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An answer as CSV that spreadsheets open as it is: in UTF-8, and a text that they would take for a formula has an apostrophe before it. */
+/**
+ * Writes a query result as UTF-8 CSV that spreadsheets can open directly. Text that they would interpret as a formula is prefixed with an
+ * apostrophe.
+ */
 final class CsvRows implements QueryRows {
     private static final String BYTE_ORDER_MARK = "\ufeff";
     private static final Pattern FORMULA = Pattern.compile("^\\s*[=+\\-@\\t\\r|%]");

@@ -28,17 +28,17 @@ final class DuckDb {
     private static final String DRIVER = "org.duckdb.DuckDBDriver";
     private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
 
-    private final Path folder;
+    private final Path directory;
     private final List<String> maven;
     private final Consumer<String> progress;
 
     /**
-     * @param folder where the library is, or will be
+     * @param directory where the library is, or will be
      * @param maven the command that runs Maven
      * @param progress hears what takes long
      */
-    DuckDb(Path folder, List<String> maven, Consumer<String> progress) {
-        this.folder = folder;
+    DuckDb(Path directory, List<String> maven, Consumer<String> progress) {
+        this.directory = directory;
         this.maven = List.copyOf(maven);
         this.progress = progress;
     }
@@ -46,10 +46,10 @@ final class DuckDb {
     /** With the user's cache, and Maven as the user has it. */
     static DuckDb ofUser(Consumer<String> progress) {
         String cache = System.getenv("XDG_CACHE_HOME");
-        Path folder = cache == null || cache.isEmpty()
+        Path directory = cache == null || cache.isEmpty()
                 ? Path.of(System.getProperty("user.home"), ".cache", "freshet")
                 : Path.of(cache, "freshet");
-        return new DuckDb(folder, List.of("mvn"), progress);
+        return new DuckDb(directory, List.of("mvn"), progress);
     }
 
     /** An empty database in memory, which loads nothing from anywhere. */
@@ -67,7 +67,7 @@ final class DuckDb {
         } catch (SQLException | ReflectiveOperationException | IOException | LinkageError e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Failed to start DuckDB: " + e.getMessage() + "; delete " + folder.resolve(FILE)
+                    "Failed to start DuckDB: " + e.getMessage() + "; delete " + directory.resolve(FILE)
                             + " if it is corrupt, and retry",
                     e);
         }
@@ -76,7 +76,7 @@ final class DuckDb {
     private Driver driver() throws ReflectiveOperationException, IOException {
         ClassLoader loader = DuckDb.class.getClassLoader();
         if (loader.getResource(DRIVER.replace('.', '/') + ".class") == null) {
-            Path library = folder.resolve(FILE);
+            Path library = directory.resolve(FILE);
             if (!Files.isRegularFile(library)) {
                 fetch(library);
             }
@@ -86,13 +86,13 @@ final class DuckDb {
                 Class.forName(DRIVER, true, loader).getDeclaredConstructor().newInstance();
     }
 
-    /** Into a folder of its own first, so that a copy that was broken off is never taken for the whole. */
+    /** Uses a temporary directory, so that an interrupted copy is never mistaken for a complete one. */
     void fetch(Path library) throws IOException {
-        Files.createDirectories(folder);
-        Path part = Files.createTempDirectory(folder, "fetching");
+        Files.createDirectories(directory);
+        Path part = Files.createTempDirectory(directory, "fetching");
         Path fetched = part.resolve(FILE);
         try {
-            progress.accept("Downloading DuckDB with Maven (80 MB, first use only, to " + folder + ") ...");
+            progress.accept("Downloading DuckDB with Maven (80 MB, first use only, to " + directory + ") ...");
             @Nullable String problem = run(part);
             if (problem != null || !Files.isRegularFile(fetched)) {
                 throw new FreshetException(
@@ -100,7 +100,7 @@ final class DuckDb {
                         "Queries require DuckDB, but " + (problem == null ? "Maven did not download it" : problem)
                                 + ". Copy the file "
                                 + FILE + " (org.duckdb:duckdb_jdbc:" + VERSION + ", from any Maven repository) into "
-                                + folder
+                                + directory
                                 + " and retry");
             }
             Files.move(fetched, library, StandardCopyOption.ATOMIC_MOVE);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An answer as one JSON array with an object for each row. Texts are as they are; numbers that JSON does not have are texts. */
+/** Writes a query result as a JSON array with one object per row. Text is unchanged, and numbers that JSON cannot represent are strings. */
 final class JsonRows implements QueryRows {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli.query;
 
-import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.cli.InstantText;
-import io.freshet.tables.cli.Where;
+import io.freshet.tables.cli.TableLocationOptions;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.query.Moment;
+import io.freshet.tables.engine.query.AsOf;
 import io.freshet.tables.engine.query.QueryRows;
 import io.freshet.tables.engine.query.SqlSession;
 import java.io.PrintWriter;
@@ -50,7 +50,7 @@ public final class QueryCommand implements Callable<Integer> {
 
     @ArgGroup
     @Nullable
-    Where where;
+    TableLocationOptions location;
 
     @Option(
             names = "--output",
@@ -91,7 +91,7 @@ public final class QueryCommand implements Callable<Integer> {
     long maxCopyMb;
 
     @Mixin
-    HttpLogin login;
+    HttpAuthenticationOptions authentication;
 
     @SuppressWarnings("NullAway.Init")
     public QueryCommand() {}
@@ -105,45 +105,45 @@ public final class QueryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Moment moment = moment();
+        AsOf moment = moment();
         if (maxCopyMb < 0 || (limit != null && limit < 0)) {
             throw new ParameterException(spec.commandLine(), "--limit and --max-copy-mb cannot be negative");
         }
-        try (Warehouse warehouse = Where.open(where, login);
-                QueryFolder folder = QueryFolder.create();
-                Connection duck = DuckDb.ofUser(this::say).open()) {
-            return answer(
-                    new SqlSession(warehouse, duck, new SqlSession.Settings(folder.path(), maxCopyMb << 20, moment)));
+        try (Warehouse warehouse = TableLocationOptions.open(location, authentication);
+                QueryDirectory directory = QueryDirectory.create();
+                Connection duck = DuckDb.ofUser(this::printLine).open()) {
+            return runQuery(new SqlSession(
+                    warehouse, duck, new SqlSession.Settings(directory.path(), maxCopyMb << 20, moment)));
         } catch (SQLException e) {
             throw new FreshetException(ErrorKind.INTERNAL, "Cannot close DuckDB: " + e.getMessage(), e);
         } catch (FreshetException e) {
-            return tell(e, COULD_NOT_RUN);
+            return reportError(e, COULD_NOT_RUN);
         }
     }
 
-    private int answer(SqlSession session) {
+    private int runQuery(SqlSession session) {
         try {
             print(session, words == null ? "show tables" : String.join(" ", words));
             return 0;
         } catch (FreshetException e) {
             boolean isWrong = e.kind() == ErrorKind.INVALID || e.kind() == ErrorKind.MISSING;
-            return tell(e, isWrong ? WRONG_QUERY : COULD_NOT_RUN);
+            return reportError(e, isWrong ? WRONG_QUERY : COULD_NOT_RUN);
         }
     }
 
-    private int tell(FreshetException error, int code) {
+    private int reportError(FreshetException error, int code) {
         if (error.kind() == ErrorKind.INTERNAL) {
             throw error;
         }
-        say("freshet: " + error.getMessage());
+        printLine("freshet: " + error.getMessage());
         return code;
     }
 
-    private Moment moment() {
+    private AsOf moment() {
         if (asOf != null && snapshot != null) {
             throw new ParameterException(spec.commandLine(), "--as-of and --snapshot cannot be used together");
         }
-        return new Moment(snapshot, asOf);
+        return new AsOf(snapshot, asOf);
     }
 
     private void print(SqlSession session, String sql) {
@@ -157,7 +157,7 @@ public final class QueryCommand implements Callable<Integer> {
             case csv -> new CsvRows(out);
             case json -> json;
         };
-        boolean isWhole = session.ask(sql, maxRows, form == Form.json, rows);
+        boolean isWhole = session.query(sql, maxRows, form == Form.json, rows);
         if (form == Form.text) {
             text.end();
         } else if (form == Form.json) {
@@ -165,11 +165,11 @@ public final class QueryCommand implements Callable<Integer> {
         }
         out.flush();
         if (!isWhole) {
-            say("The output is limited to " + maxRows + " rows; use --limit 0 to show all rows");
+            printLine("The output is limited to " + maxRows + " rows; use --limit 0 to show all rows");
         }
     }
 
-    private void say(String line) {
+    private void printLine(String line) {
         spec.commandLine().getErr().println(line);
         spec.commandLine().getErr().flush();
     }

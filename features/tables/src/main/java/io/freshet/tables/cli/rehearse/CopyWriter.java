@@ -17,7 +17,7 @@ final class CopyWriter implements AutoCloseable {
     private final Workload workload;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicLong written = new AtomicLong();
-    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong rejected = new AtomicLong();
     private final Thread thread;
     private volatile boolean isClosed;
 
@@ -44,7 +44,7 @@ final class CopyWriter implements AutoCloseable {
                 ProducerRecord<byte[], byte[]> record = workload.next();
                 producer.send(record, (metadata, error) -> {
                     workload.completed(record, error == null ? metadata.offset() : -1);
-                    (error == null ? written : refused).incrementAndGet();
+                    (error == null ? written : rejected).incrementAndGet();
                 });
             }
             try {
@@ -61,8 +61,8 @@ final class CopyWriter implements AutoCloseable {
     }
 
     /** Records that it has not taken. */
-    long refused() {
-        return refused.get();
+    long rejected() {
+        return rejected.get();
     }
 
     /** One more record, with the key of another. */

@@ -3,7 +3,7 @@ package io.freshet.tables.cli.rehearse;
 
 import io.freshet.command.rehearsal.ClusterAdmin;
 import io.freshet.command.rehearsal.Outcome;
-import io.freshet.command.rehearsal.Patience;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -13,7 +13,7 @@ import io.freshet.tables.engine.TableSnapshot;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.commit.PartitionProgress;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rehearsal.OtherEngine;
 import io.freshet.tables.engine.verify.IndexCheck;
 import io.freshet.tables.engine.verify.TableReport;
@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 
-/** The steps of a rehearsal, each of which says what was seen. They run one after another while records keep coming. */
+/** The steps of a rehearsal, each of which reports its observations. They run sequentially while records are being produced. */
 final class Rehearsal {
     private static final int BAD_RECORDS = 5;
     private static final int MIN_SNAPSHOTS = 6;
@@ -40,19 +40,19 @@ final class Rehearsal {
     private static final int SLOW_LAG_MS = 5_000;
     private static final String COLUMN = "rehearsed";
 
-    private final Copy copy;
+    private final RehearsalCopy copy;
     private final ClusterAdmin admin;
     private final OtherEngine engine;
     private final CopyWriter writer;
-    private final Patience patience;
+    private final Waiter waiter;
 
     /** What the steps work with; all of it is the caller's. */
-    Rehearsal(Copy copy, ClusterAdmin admin, OtherEngine engine, CopyWriter writer, Patience patience) {
+    Rehearsal(RehearsalCopy copy, ClusterAdmin admin, OtherEngine engine, CopyWriter writer, Waiter waiter) {
         this.copy = copy;
         this.admin = admin;
         this.engine = engine;
         this.writer = writer;
-        this.patience = patience;
+        this.waiter = waiter;
     }
 
     /** Rows and everything else that was counted, by partition. */
@@ -67,8 +67,8 @@ final class Rehearsal {
     /** Waits until all that is in the topic now is in the table, too. */
     String awaitNow() {
         Map<Integer, Long> ends = ends();
-        double seconds = patience.await("the table has not caught up", () -> isUpTo(ends, engine.progress()));
-        return Patience.seconds(seconds);
+        double seconds = waiter.await("the table has not caught up", () -> isUpTo(ends, engine.progress()));
+        return Waiter.seconds(seconds);
     }
 
     static boolean isUpTo(Map<Integer, Long> ends, Map<Integer, PartitionProgress> progress) {
@@ -84,16 +84,16 @@ final class Rehearsal {
         for (int i = 0; i < 3; i++) {
             worst = Math.max(worst, awaitNewRecord());
         }
-        return "new records were published within " + Patience.seconds(worst) + " (maximum of 3 attempts); " + rows()
+        return "new records were published within " + Waiter.seconds(worst) + " (maximum of 3 attempts); " + rows()
                 + " rows so far";
     }
 
     /** Waits until a record comes; returns the seconds from then until it is in the table. */
     private double awaitNewRecord() {
         Map<Integer, Long> before = ends();
-        patience.await("no new records have arrived", () -> !ends().equals(before));
+        waiter.await("no new records have arrived", () -> !ends().equals(before));
         Map<Integer, Long> ends = ends();
-        return patience.await("new records have not been published", () -> isUpTo(ends, engine.progress()));
+        return waiter.await("new records have not been published", () -> isUpTo(ends, engine.progress()));
     }
 
     private Map<Integer, Long> ends() {
@@ -102,14 +102,14 @@ final class Rehearsal {
 
     String pause() {
         copy.pause(admin);
-        patience.await("the table is still growing", () -> {
+        waiter.await("the table is still growing", () -> {
             long before = rows();
-            patience.sleep(3L * Copy.LAG_MS);
+            waiter.sleep(3L * RehearsalCopy.LAG_MS);
             return rows() == before;
         });
         long rows = rows();
         long written = writer.written();
-        patience.await("no new records have arrived", () -> writer.written() > written + 500);
+        waiter.await("no new records have arrived", () -> writer.written() > written + 500);
         if (rows() != rows) {
             throw Outcome.failed("the table grew from " + rows + " to " + rows() + " rows while it was paused");
         }
@@ -125,21 +125,21 @@ final class Rehearsal {
         if (to.isEmpty()) {
             throw Outcome.leftOut("the cluster has only one broker");
         }
-        long refused = writer.refused();
+        long rejected = writer.rejected();
         double there = moveTo(to.get());
         String after = awaitNow();
         double back = moveTo(from);
-        return "broker " + to.get() + " took over from " + from + " in " + Patience.seconds(there)
+        return "broker " + to.get() + " took over from " + from + " in " + Waiter.seconds(there)
                 + ", the table caught up "
-                + after + " later; moved back in " + Patience.seconds(back) + " and caught up " + awaitNow()
+                + after + " later; moved back in " + Waiter.seconds(back) + " and caught up " + awaitNow()
                 + " later; "
-                + (writer.refused() - refused)
+                + (writer.rejected() - rejected)
                 + " records rejected";
     }
 
     /** @param beforeKill gets the ID of the broker */
-    String kill(Killing killing, IntConsumer beforeKill) {
-        int spared = killing.spared();
+    String kill(BrokerKiller killer, IntConsumer beforeKill) {
+        int spared = killer.spared();
         int leader = admin.leader(copy.topic());
         if (leader == spared) {
             leader = admin.brokers().stream()
@@ -150,17 +150,17 @@ final class Rehearsal {
         }
         int victim = leader;
         beforeKill.accept(victim);
-        long refused = writer.refused();
-        killing.kill(victim);
+        long rejected = writer.rejected();
+        killer.kill(victim);
         AtomicInteger successor = new AtomicInteger();
-        double seconds = patience.await("no broker has taken over from the killed broker " + victim, () -> {
+        double seconds = waiter.await("no broker has taken over from the killed broker " + victim, () -> {
             int now = admin.leader(copy.topic());
             successor.set(now);
             return now >= 0 && now != victim;
         });
         return "broker " + victim + " was killed, and broker " + successor.get() + " took over "
-                + Patience.seconds(seconds) + " after the command exited; the table caught up " + awaitNow()
-                + " later; " + (writer.refused() - refused) + " records rejected";
+                + Waiter.seconds(seconds) + " after the command exited; the table caught up " + awaitNow()
+                + " later; " + (writer.rejected() - rejected) + " records rejected";
     }
 
     /** What the table would cost at the pace of the original, beside the room that its rows take. */
@@ -190,7 +190,7 @@ final class Rehearsal {
     }
 
     double moveTo(int broker) {
-        return admin.move(copy.topic(), copy.partitions(), broker, patience);
+        return admin.move(copy.topic(), copy.partitions(), broker, waiter);
     }
 
     String evolve() {
@@ -208,8 +208,8 @@ final class Rehearsal {
         }
         String field = COLUMN + "_field";
         writer.write(("{\"" + field + "\": \"x\"}").getBytes(StandardCharsets.UTF_8));
-        double seconds = patience.await("the new field has not become a column", () -> engine.hasColumn(field));
-        return first + "; the new field " + field + " became a column after " + Patience.seconds(seconds);
+        double seconds = waiter.await("the new field has not become a column", () -> engine.hasColumn(field));
+        return first + "; the new field " + field + " became a column after " + Waiter.seconds(seconds);
     }
 
     String sendBadRecords() {
@@ -227,20 +227,20 @@ final class Rehearsal {
         return BAD_RECORDS + " invalid records became dead letters, and the other records became rows";
     }
 
-    /** At a pace at which somebody else can come in between. */
+    /** Slows publishing down, so that another writer can commit in between. */
     String compact() {
-        patience.await("there are no commits", () -> engine.snapshots().size() >= MIN_SNAPSHOTS);
+        waiter.await("there are no commits", () -> engine.snapshots().size() >= MIN_SNAPSHOTS);
         copy.setLag(admin, SLOW_LAG_MS);
         long rows = rows();
         int before = 0;
         int after = 0;
         for (int i = 0; i < COMPACTIONS && before == 0; i++) {
-            Upkeep.Done done = engine.compact();
+            TableMaintenance.Done done = engine.compact();
             before += done.filesBefore();
             after += done.filesAfter();
             awaitNow();
         }
-        copy.setLag(admin, Copy.LAG_MS);
+        copy.setLag(admin, RehearsalCopy.LAG_MS);
         if (before == 0) {
             throw Outcome.failed(
                     "no file was rewritten: the publisher committed first in all " + COMPACTIONS + " attempts");
@@ -262,7 +262,7 @@ final class Rehearsal {
     }
 
     String backfill(TableCommands commands) {
-        TableCommands.Answer done = commands.run("backfill", "--from", "100");
+        TableCommands.Result done = commands.run("backfill", "--from", "100");
         if (done.code() != 0) {
             throw Outcome.failed("freshet table backfill failed: " + done.error());
         }
@@ -273,7 +273,7 @@ final class Rehearsal {
     /** While it runs, if it does not end before. */
     String abortBackfill(TableCommands commands) {
         for (int attempt = 0; attempt < ABORTS; attempt++) {
-            CompletableFuture<TableCommands.Answer> backfill = new CompletableFuture<>();
+            CompletableFuture<TableCommands.Result> backfill = new CompletableFuture<>();
             Threads.newThread("rehearsal-backfill", () -> {
                         try {
                             backfill.complete(commands.run("backfill"));
@@ -289,7 +289,7 @@ final class Rehearsal {
                         .path("aborted")
                         .asBoolean();
             }
-            patience.await("the backfill has not finished", backfill::isDone);
+            waiter.await("the backfill has not finished", backfill::isDone);
             if (isAborted
                     && !backfill.isCompletedExceptionally()
                     && backfill.join().code() != 0) {
@@ -299,7 +299,7 @@ final class Rehearsal {
         throw Outcome.leftOut("all " + ABORTS + " backfills finished before they could be aborted");
     }
 
-    /** With no record on its way any more. */
+    /** Runs when no records are in flight. */
     String verify(CatalogAddress http, Map<String, ?> client, ClusterIndexes indexes, RegistryTransport builtIn) {
         writer.stop();
         awaitNow();

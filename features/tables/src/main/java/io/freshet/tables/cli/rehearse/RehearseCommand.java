@@ -6,13 +6,13 @@ import static io.freshet.command.output.TextTable.right;
 
 import io.freshet.command.client.ClientConfig;
 import io.freshet.command.client.StopSignal;
-import io.freshet.command.http.HttpLogin;
-import io.freshet.command.output.Printing;
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
 import io.freshet.command.rehearsal.ClusterAdmin;
 import io.freshet.command.rehearsal.KillCommand;
-import io.freshet.command.rehearsal.Patience;
-import io.freshet.command.rehearsal.Score;
+import io.freshet.command.rehearsal.StepResult;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
@@ -54,10 +54,10 @@ public final class RehearseCommand implements Callable<Integer> {
     private static final int COULD_NOT_RUN = 2;
     private static final int QUIET_SECONDS = 20;
     private static final int LOOKS = 4;
-    private static final long LOOK_MS = 700;
+    private static final long CHECK_INTERVAL_MS = 700;
 
     @Mixin
-    Printing print;
+    CommandOutput print;
 
     @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic to copy.")
     String topic;
@@ -93,19 +93,19 @@ public final class RehearseCommand implements Callable<Integer> {
     /** Each row is printed when its step ends, so the columns reserve room for the longest values. */
     private final TextTable scorecard = new TextTable(
             left("STEP").withMinWidth(24),
-            left("RESULT").withMinWidth(Score.LEFT_OUT.length()),
+            left("RESULT").withMinWidth(StepResult.LEFT_OUT.length()),
             right("TOOK").withMinWidth(7),
             left("EVIDENCE"));
 
     @SuppressWarnings("NullAway.Init")
     public RehearseCommand() {}
 
-    /** What the scorecard says as JSON. */
-    record Card(String topic, boolean held, List<Score> steps) {}
+    /** The JSON form of the scorecard. */
+    record Card(String topic, boolean held, List<StepResult> steps) {}
 
     @Override
     public Integer call() {
-        List<Score> scores = new ArrayList<>();
+        List<StepResult> scores = new ArrayList<>();
         try (StopSignal stop = StopSignal.listen()) {
             try (ClusterAdmin admin = new ClusterAdmin(client.settings(bootstrap))) {
                 rehearse(admin, stop::isGiven, scores);
@@ -118,26 +118,27 @@ public final class RehearseCommand implements Callable<Integer> {
                 return COULD_NOT_RUN;
             }
         }
-        boolean isHeld = scores.stream().noneMatch(score -> score.result().equals(Score.FAILED));
+        boolean isHeld = scores.stream().noneMatch(score -> score.result().equals(StepResult.FAILED));
         print.text(isHeld ? "All held" : "Something did not hold: see above");
         print.json(new Card(topic, isHeld, scores));
         return isHeld ? 0 : 1;
     }
 
-    private void rehearse(ClusterAdmin admin, BooleanSupplier isStopped, List<Score> scores) {
+    private void rehearse(ClusterAdmin admin, BooleanSupplier isStopped, List<StepResult> scores) {
         Map<String, Object> settings = client.settings(bootstrap);
         int partitions = admin.describe(topic).partitions().size();
         List<ConsumerRecord<byte[], byte[]>> sample = Sample.of(settings, topic, partitions);
         String id = Long.toHexString(Randomness.secure().nextLong() >>> 32);
         Map<String, String> original = admin.settings(topic);
-        Copy copy = Copy.of(topic, partitions, original, Optional.ofNullable(registry), id);
+        RehearsalCopy copy = RehearsalCopy.of(topic, partitions, original, Optional.ofNullable(registry), id);
         print.text("Rehearsing with topic %s and table %s", copy.topic(), copy.table());
         print.table(scorecard);
-        HttpLogin login = HttpLogin.of(client.file().orElse(null));
-        CatalogAddress catalog = Catalogs.at(http, login);
-        ClusterIndexes indexes = new ClusterIndexes(http, login, print::progress);
-        ClusterRegistry builtIn = new ClusterRegistry(http, login);
-        Copy keyed = copy.forUpserts();
+        HttpAuthenticationOptions authentication =
+                HttpAuthenticationOptions.of(client.file().orElse(null));
+        CatalogAddress catalog = Catalogs.at(http, authentication);
+        ClusterIndexes indexes = new ClusterIndexes(http, authentication, print::progress);
+        ClusterRegistry builtIn = new ClusterRegistry(http, authentication);
+        RehearsalCopy keyed = copy.forUpserts();
         try (OtherEngine engine = new OtherEngine(catalog, copy.table());
                 OtherEngine keyedEngine = new OtherEngine(catalog, keyed.table())) {
             engine.progress(); // before anything is made: is there a catalog?
@@ -147,12 +148,12 @@ public final class RehearseCommand implements Callable<Integer> {
                 try (CopyWriter writer = new CopyWriter(settings, new SampleWorkload(copy.topic(), sample));
                         UpsertRehearsal upserts =
                                 new UpsertRehearsal(keyed, admin, keyedEngine, settings, indexes, isStopped)) {
-                    Rehearsal steps = new Rehearsal(copy, admin, engine, writer, new Patience(isStopped));
+                    Rehearsal steps = new Rehearsal(copy, admin, engine, writer, new Waiter(isStopped));
                     upserts.startFaults(new TableCommands(options(keyed)));
                     runFaults(steps, new TableCommands(options(copy)), scores);
                     upserts.faultScores().forEach(score -> report(scores, score));
-                    Killing killing = new Killing(killWith, http, login);
-                    score(scores, "kill a broker", () -> steps.kill(killing, upserts::moveTo));
+                    BrokerKiller killer = new BrokerKiller(killWith, http, authentication);
+                    score(scores, "kill a broker", () -> steps.kill(killer, upserts::moveTo));
                     score(scores, "cost", () -> steps.cost(lagMs(original)));
                     report(scores, upserts.verify(catalog, settings, builtIn));
                     score(scores, "each record once", () -> steps.verify(catalog, settings, indexes, builtIn));
@@ -163,7 +164,7 @@ public final class RehearseCommand implements Callable<Integer> {
         }
     }
 
-    private void runFaults(Rehearsal steps, TableCommands commands, List<Score> scores) {
+    private void runFaults(Rehearsal steps, TableCommands commands, List<StepResult> scores) {
         score(scores, "publish", steps::publish);
         score(scores, "pause, then catch up", steps::pause);
         score(scores, "move to another broker", steps::move);
@@ -179,17 +180,17 @@ public final class RehearseCommand implements Callable<Integer> {
         return Long.parseLong(TableKeys.settings(settings).getOrDefault("table.lag.ms", "60000"));
     }
 
-    private void score(List<Score> scores, String step, Supplier<String> work) {
-        report(scores, Score.of(step, work));
+    private void score(List<StepResult> scores, String step, Supplier<String> work) {
+        report(scores, StepResult.of(step, work));
     }
 
-    private void report(List<Score> scores, Score score) {
+    private void report(List<StepResult> scores, StepResult score) {
         scores.add(score);
-        scorecard.row(score.step(), score.result(), Patience.seconds(score.seconds()), score.evidence());
+        scorecard.row(score.step(), score.result(), Waiter.seconds(score.seconds()), score.evidence());
         print.table(scorecard);
     }
 
-    private List<String> options(Copy copy) {
+    private List<String> options(RehearsalCopy copy) {
         List<String> options =
                 new ArrayList<>(List.of("--topic", copy.topic(), "--bootstrap-server", bootstrap, "--http", http));
         client.file().ifPresent(file -> options.addAll(List.of("--command-config", file.toString())));
@@ -201,15 +202,15 @@ public final class RehearseCommand implements Callable<Integer> {
     }
 
     /**
-     * The table is complete first and then has no topic, so that nobody writes it any more. A round that was on its way may make it anew:
-     * it is gone when it stays so.
+     * Lets the table catch up and then deletes its topic, so that writes to it stop. A round in progress may re-create the table, so it
+     * counts as dropped only once it stays absent.
      */
-    private void cleanUp(ClusterAdmin admin, Map<Copy, OtherEngine> copies) {
-        Patience patience = new Patience(() -> false);
+    private void cleanUp(ClusterAdmin admin, Map<RehearsalCopy, OtherEngine> copies) {
+        Waiter waiter = new Waiter(() -> false);
         copies.forEach((copy, engine) -> {
             try {
                 Map<Integer, Long> ends = admin.ends(copy.topic(), copy.partitions());
-                patience.tryFor(QUIET_SECONDS, () -> Rehearsal.isUpTo(ends, engine.progress()));
+                waiter.tryFor(QUIET_SECONDS, () -> Rehearsal.isUpTo(ends, engine.progress()));
             } catch (FreshetException e) {
                 // It is deleted as it is.
             }
@@ -222,7 +223,7 @@ public final class RehearseCommand implements Callable<Integer> {
                         looks = 0;
                     }
                 }
-                patience.sleep(LOOK_MS);
+                waiter.sleep(CHECK_INTERVAL_MS);
             }
         } catch (RuntimeException e) {
             copies.keySet()

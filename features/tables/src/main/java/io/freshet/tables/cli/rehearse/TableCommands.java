@@ -22,14 +22,14 @@ final class TableCommands {
     }
 
     /**
-     * What a command has said.
+     * The output of a command.
      *
-     * @param json its document; empty if it has none
+     * @param json its JSON document; empty if there is none
      */
-    record Answer(int code, JsonNode json, String error) {}
+    record Result(int code, JsonNode json, String error) {}
 
     /** Ends the step if there is no such command. */
-    Answer run(String name, String... words) {
+    Result run(String name, String... words) {
         CommandLine line = new CommandLine(new TableCommand());
         if (!line.getSubcommands().containsKey(name)) {
             throw Outcome.leftOut("the command is not available");
@@ -46,7 +46,7 @@ final class TableCommands {
         all.addAll(List.of(words));
         all.addAll(List.of("--output", "json"));
         int code = line.execute(all.toArray(String[]::new));
-        return new Answer(code, parse(out.toString()), err.toString().strip());
+        return new Result(code, parse(out.toString()), err.toString().strip());
     }
 
     private static JsonNode parse(String text) {

@@ -3,8 +3,8 @@ package io.freshet.tables.cli.rehearse;
 
 import io.freshet.command.rehearsal.ClusterAdmin;
 import io.freshet.command.rehearsal.Outcome;
-import io.freshet.command.rehearsal.Patience;
-import io.freshet.command.rehearsal.Score;
+import io.freshet.command.rehearsal.StepResult;
+import io.freshet.command.rehearsal.Waiter;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
@@ -27,18 +27,18 @@ import java.util.function.Supplier;
 final class UpsertRehearsal implements AutoCloseable {
     private static final String PREFIX = "upserts: ";
 
-    private final Copy copy;
+    private final RehearsalCopy copy;
     private final OtherEngine engine;
     private final ClusterIndexes indexes;
     private final KeyedWorkload workload;
     private final CopyWriter writer;
     private final Rehearsal steps;
-    private CompletableFuture<List<Score>> faults = CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<List<StepResult>> faults = CompletableFuture.completedFuture(List.of());
     private volatile boolean isClosed;
 
     /** Starts to produce to the topic of {@code copy}, which exists. */
     UpsertRehearsal(
-            Copy copy,
+            RehearsalCopy copy,
             ClusterAdmin admin,
             OtherEngine engine,
             Map<String, ?> client,
@@ -49,7 +49,7 @@ final class UpsertRehearsal implements AutoCloseable {
         this.indexes = indexes;
         workload = new KeyedWorkload(copy.topic(), copy.partitions(), Randomness.secure());
         writer = new CopyWriter(client, workload);
-        steps = new Rehearsal(copy, admin, engine, writer, new Patience(() -> isClosed || isStopped.getAsBoolean()));
+        steps = new Rehearsal(copy, admin, engine, writer, new Waiter(() -> isClosed || isStopped.getAsBoolean()));
     }
 
     void startFaults(TableCommands commands) {
@@ -58,8 +58,8 @@ final class UpsertRehearsal implements AutoCloseable {
                 task -> Threads.newThread("rehearsal-upserts", task).start());
     }
 
-    private List<Score> runFaults(TableCommands commands) {
-        List<Score> scores = new ArrayList<>();
+    private List<StepResult> runFaults(TableCommands commands) {
+        List<StepResult> scores = new ArrayList<>();
         scores.add(compared("publish", steps::publish));
         scores.add(compared("move", steps::move));
         scores.add(compared("rebuild index", this::rebuildIndex));
@@ -70,7 +70,7 @@ final class UpsertRehearsal implements AutoCloseable {
     }
 
     /** Waits for the end of the faults. */
-    List<Score> faultScores() {
+    List<StepResult> faultScores() {
         try {
             return faults.join();
         } catch (RuntimeException e) {
@@ -84,7 +84,7 @@ final class UpsertRehearsal implements AutoCloseable {
         steps.awaitNow();
     }
 
-    Score verify(CatalogAddress catalog, Map<String, ?> client, RegistryTransport builtIn) {
+    StepResult verify(CatalogAddress catalog, Map<String, ?> client, RegistryTransport builtIn) {
         return compared("verify", () -> steps.verify(catalog, client, indexes, builtIn));
     }
 
@@ -99,8 +99,8 @@ final class UpsertRehearsal implements AutoCloseable {
         return "discarded the key index; the table caught up " + steps.awaitNow() + " later";
     }
 
-    private Score compared(String step, Supplier<String> fault) {
-        return Score.of(PREFIX + step, () -> {
+    private StepResult compared(String step, Supplier<String> fault) {
+        return StepResult.of(PREFIX + step, () -> {
             String evidence = fault.get();
             OtherEngine.Content content = engine.content();
             writer.flush(); // a published record may not be acknowledged yet

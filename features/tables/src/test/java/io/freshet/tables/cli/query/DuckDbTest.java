@@ -15,12 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DuckDbTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final List<String> said = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
 
     private DuckDb with(String... maven) {
-        return new DuckDb(folder.resolve("cache"), List.of(maven), said::add);
+        return new DuckDb(directory.resolve("cache"), List.of(maven), messages::add);
     }
 
     @Test
@@ -30,7 +30,7 @@ class DuckDbTest {
 
     @Test
     void whatMavenBringsIsTakenWhole() throws Exception {
-        Path library = folder.resolve("cache").resolve(DuckDb.FILE);
+        Path library = directory.resolve("cache").resolve(DuckDb.FILE);
         String copies = "for word; do case $word in -DoutputDirectory=*) echo whole > \"${word#*=}/" + DuckDb.FILE
                 + "\";; esac; done";
         with("sh", "-c", copies, "mvn").fetch(library);
@@ -39,10 +39,10 @@ class DuckDbTest {
     }
 
     @Test
-    void withoutMavenOneFileAndItsFolderAreNamed() {
-        Path library = folder.resolve("cache").resolve(DuckDb.FILE);
+    void withoutMavenOneFileAndItsDirectoryAreNamed() {
+        Path library = directory.resolve("cache").resolve(DuckDb.FILE);
         for (DuckDb failing : List.of(
-                with(folder.resolve("no-maven-here").toString()),
+                with(directory.resolve("no-maven-here").toString()),
                 with("sh", "-c", "echo 'no way there'; exit 3", "mvn"))) {
             assertThatThrownBy(() -> failing.fetch(library))
                     .isInstanceOf(FreshetException.class)
@@ -51,6 +51,6 @@ class DuckDbTest {
                             Objects.requireNonNull(library.getParent()).toString());
             assertThat(Objects.requireNonNull(library.getParent())).isEmptyDirectory();
         }
-        assertThat(said).contains("no way there");
+        assertThat(messages).contains("no way there");
     }
 }

@@ -23,20 +23,20 @@ class QueryCommandTest {
             "select * from (values (1, '=1+1', 'a\"b,\nc'), (-2, null, 'Zoë')) t(n, f, \"a b\")";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     @BeforeEach
-    void makeTable() {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+    void createTable() {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             warehouse.openOrCreate(TableName.parse("topics.orders"), ColumnFormat.string, ColumnFormat.string);
         }
     }
 
     private int run(String... words) {
-        List<String> all = new ArrayList<>(List.of("--warehouse", folder.toString()));
+        List<String> all = new ArrayList<>(List.of("--warehouse", directory.toString()));
         all.addAll(List.of(words));
         return new CommandLine(new QueryCommand())
                 .setOut(new PrintWriter(out))
@@ -69,7 +69,7 @@ class QueryCommandTest {
     }
 
     @Test
-    void codesTellWhatWentWrong() {
+    void codesReportWhatWentWrong() {
         assertThat(run("select * from orders")).isZero();
         assertThat(run("select x from orders")).isEqualTo(1);
         assertThat(run("select * from topics.order")).isEqualTo(1);

@@ -151,7 +151,7 @@ final class SimCalls implements BrokerCalls {
             ZoneBroker broker = ZoneBroker.of(cluster, receiver.id());
             SimCalls there = broker == null ? null : broker.calls();
             if (there == null || (peer != null && peer != there)) {
-                world.network.answer(receiver.id(), run, "reset", this::reject);
+                world.network.respond(receiver.id(), run, "reset", this::reject);
                 return;
             }
             peer = there;
@@ -170,7 +170,7 @@ final class SimCalls implements BrokerCalls {
                     respond(there, call, () -> call.result.complete(response));
                 } else {
                     FreshetException cause = FreshetException.of(error);
-                    world.time.say(there.run.process(), () -> what + " call from " + run.id() + " fails: " + cause);
+                    world.time.trace(there.run.process(), () -> what + " call from " + run.id() + " fails: " + cause);
                     respond(there, call, () -> call.result.completeExceptionally(cause));
                 }
             });
@@ -189,7 +189,7 @@ final class SimCalls implements BrokerCalls {
                     && call.completion == null
                     && !there.isClosed
                     && !run.process().isDead()) {
-                world.network.answer(target.brokerId, run, what, () -> {
+                world.network.respond(target.brokerId, run, what, () -> {
                     call.completion = completion;
                     while (!inFlight.isEmpty() && inFlight.getFirst().completion != null) {
                         Objects.requireNonNull(inFlight.removeFirst().completion)
@@ -206,7 +206,7 @@ final class SimCalls implements BrokerCalls {
             }
             isOpen = false;
             connections.remove(target);
-            world.time.say(run.process(), () -> "loses its connection for " + target);
+            world.time.trace(run.process(), () -> "loses its connection for " + target);
             while (!inFlight.isEmpty()) {
                 world.counts.add("call fails: " + kind);
                 inFlight.removeFirst()

@@ -107,7 +107,7 @@ final class SimConnection {
             return;
         }
         isOpen = false;
-        world.time.say(world.process, () -> id + " to " + process.name() + " closes: " + reason);
+        world.time.trace(world.process, () -> id + " to " + process.name() + " closes: " + reason);
         toBroker.execute(() -> closedAtBroker.complete(null));
         world.process.after(0, "connection is closed", () -> {
             while (!inFlight.isEmpty()) {

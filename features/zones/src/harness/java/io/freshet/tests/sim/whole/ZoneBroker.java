@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.partition.TransactionVerifier;
@@ -88,7 +88,7 @@ final class ZoneBroker implements FeatureLoad.BrokerPart {
         this.relay = new Relay(parts, () -> policy, new Counts(cluster));
         this.receiver = new RelayReceiver(parts, message -> ProduceRelay.serve(message, relayed, process));
         this.produces =
-                new ProduceRelay(member.id(), relay, new Topics(), Rights.ALL, (owner, bytes) -> {}, request -> {
+                new ProduceRelay(member.id(), relay, new Topics(), Permissions.ALL, (owner, bytes) -> {}, request -> {
                     localRequests++;
                     ordinary.handle(request);
                 });
@@ -106,7 +106,7 @@ final class ZoneBroker implements FeatureLoad.BrokerPart {
                 process,
                 process,
                 storage.meters(),
-                Rights.ALL);
+                Permissions.ALL);
         storage.streams().addOverloadListener(handler::overloaded);
         member.moving().addListener(handler::moving);
         return handler;

@@ -121,7 +121,7 @@ final class ZoneConsumer {
 
     private void take(Destination from, PartitionData data) {
         Errors error = Errors.forCode(data.errorCode());
-        world.time.say(
+        world.time.trace(
                 world.process,
                 () -> describe(from) + " receives " + error + ", " + FetchResponse.recordsSize(data)
                         + " bytes, high watermark " + data.highWatermark() + ", aborted " + data.abortedTransactions());

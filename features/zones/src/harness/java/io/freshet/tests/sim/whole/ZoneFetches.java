@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fetch.FetchHandler;
 import io.freshet.broker.fetch.FetchSessions;
 import io.freshet.broker.fetch.FetchSource;
 import io.freshet.broker.fetch.LocalSource;
-import io.freshet.broker.fetch.WantedPartition;
+import io.freshet.broker.fetch.RequestedPartition;
 import io.freshet.broker.membership.AllPartitionsServed;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partitions;
@@ -79,7 +79,7 @@ final class ZoneFetches {
                 process,
                 FetchHandler.DEFAULT_MAX_BYTES,
                 storage.meters(),
-                Rights.ALL);
+                Permissions.ALL);
         handler.route(this::open);
     }
 
@@ -100,7 +100,7 @@ final class ZoneFetches {
     }
 
     private FetchSource open(
-            KafkaRequest request, WantedPartition wanted, Function<WantedPartition, LocalSource> local) {
+            KafkaRequest request, RequestedPartition wanted, Function<RequestedPartition, LocalSource> local) {
         TopicIdPartition id = wanted.id();
         Route route = broker.route(request, id.topicPartition());
         if (route.kind() == Route.Kind.LOCAL) {

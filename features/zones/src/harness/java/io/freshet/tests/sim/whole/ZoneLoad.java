@@ -69,7 +69,7 @@ final class ZoneLoad implements FeatureLoad {
 
     @Override
     public void start(TopicImage topic) {
-        cluster.storage().time.say(cluster.storage().process, () -> settings + " on " + cluster.storage().lanes);
+        cluster.storage().time.trace(cluster.storage().process, () -> settings + " on " + cluster.storage().lanes);
         IntStream.range(0, topic.partitions().size()).forEach(i -> partitions.add(new TopicPartition(topic.name(), i)));
         for (int i = 2 + random.below(2); i > 0; i--) {
             producers.add(new ZoneProducer(cluster, partitions, i * PRODUCER_IDS));
@@ -129,7 +129,7 @@ final class ZoneLoad implements FeatureLoad {
                                 .toList());
         consumers.forEach(ZoneConsumer::stop);
         if (transactions != null && course.isFine()) {
-            transactions.judge();
+            transactions.evaluate();
         }
     }
 

@@ -39,7 +39,7 @@ final class ZoneLoss {
         lost = world.rackOf(random.below(world.racks));
         boolean isSwitchedOff = random.chance(0.7);
         world.counts.add(isSwitchedOff ? "zone is switched off" : "zone is disconnected");
-        world.time.say(world.process, () -> "loses zone " + lost);
+        world.time.trace(world.process, () -> "loses zone " + lost);
         lostNodes().forEach(node -> {
             if (isSwitchedOff) {
                 node.setAway(true);

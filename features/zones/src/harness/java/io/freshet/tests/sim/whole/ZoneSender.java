@@ -114,7 +114,7 @@ final class ZoneSender {
             queue.inFlight++;
         }
         requests.forEach((connection, attempts) -> {
-            attempts.forEach(attempt -> say(
+            attempts.forEach(attempt -> trace(
                     attempt,
                     "is sent on " + connection.id() + " to "
                             + connection.broker().process().name()));
@@ -146,7 +146,7 @@ final class ZoneSender {
         for (Attempt attempt : attempts) {
             PartitionProduceResponse outcome = outcomeOf(attempt.queue.partition, response);
             Errors error = Errors.forCode(outcome.errorCode());
-            say(attempt, "ends with " + error + " at " + outcome.baseOffset() + ": " + outcome.errorMessage());
+            trace(attempt, "ends with " + error + " at " + outcome.baseOffset() + ": " + outcome.errorMessage());
             Queue queue = attempt.queue;
             queue.inFlight--;
             if (error != Errors.NONE) {
@@ -210,8 +210,8 @@ final class ZoneSender {
         abandoned.forEach(batch -> batch.result.completeExceptionally(error.exception()));
     }
 
-    private void say(Attempt attempt, String what) {
-        world.time.say(world.process, () -> describe(attempt) + " " + what);
+    private void trace(Attempt attempt, String what) {
+        world.time.trace(world.process, () -> describe(attempt) + " " + what);
     }
 
     private static String describe(Attempt attempt) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.formats.avro;
 
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -44,7 +44,7 @@ public final class AvroInput {
     public void count(int more) {
         values += more;
         if (values > maxValues) {
-            throw Invalid.because("The data contains more than " + maxValues + " values, which is the limit for "
+            throw SchemaErrors.because("The data contains more than " + maxValues + " values, which is the limit for "
                     + bytes.limit() + " bytes of Avro");
         }
     }
@@ -59,14 +59,14 @@ public final class AvroInput {
 
     private void require(long count) {
         if (count < 0 || count > bytes.remaining()) {
-            throw Invalid.because("The data does not match its schema: " + count + " bytes are missing at position "
-                    + bytes.position() + " of " + bytes.limit());
+            throw SchemaErrors.because("The data does not match its schema: " + count
+                    + " bytes are missing at position " + bytes.position() + " of " + bytes.limit());
         }
     }
 
     public void requireEnd() {
         if (bytes.hasRemaining()) {
-            throw Invalid.because(
+            throw SchemaErrors.because(
                     "The data does not match its schema: " + bytes.remaining() + " bytes remain after the last field");
         }
     }
@@ -87,14 +87,14 @@ public final class AvroInput {
                 return (value >>> 1) ^ -(value & 1);
             }
         }
-        throw Invalid.because(
+        throw SchemaErrors.because(
                 "The data does not match its schema: a varint is too long at position " + bytes.position());
     }
 
     public int readInt() {
         long value = readLong();
         if (value != (int) value) {
-            throw Invalid.because("The data does not match its schema: " + value + " is out of range for an int");
+            throw SchemaErrors.because("The data does not match its schema: " + value + " is out of range for an int");
         }
         return (int) value;
     }
@@ -133,7 +133,7 @@ public final class AvroInput {
             try {
                 StandardCharsets.UTF_8.newDecoder().decode(bytes.slice(start, (int) length));
             } catch (CharacterCodingException e) {
-                throw Invalid.because("The data contains a string that is not valid UTF-8");
+                throw SchemaErrors.because("The data contains a string that is not valid UTF-8");
             }
         }
         return text;
@@ -147,7 +147,7 @@ public final class AvroInput {
         }
         readLong(); // the size of the block in bytes
         if (count == Long.MIN_VALUE) {
-            throw Invalid.because("The data does not match its schema: a block has an invalid number of elements");
+            throw SchemaErrors.because("The data does not match its schema: a block has an invalid number of elements");
         }
         return -count;
     }
@@ -156,7 +156,7 @@ public final class AvroInput {
     public int readIndex(int count) {
         int index = readInt();
         if (index < 0 || index >= count) {
-            throw Invalid.because(
+            throw SchemaErrors.because(
                     "The data does not match its schema: there is no union branch or enum symbol " + index);
         }
         return index;

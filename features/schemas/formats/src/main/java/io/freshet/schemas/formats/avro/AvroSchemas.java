@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.formats.avro;
 
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.SchemaJson;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -44,10 +44,10 @@ public final class AvroSchemas {
             return resolve(schema, undefined);
         } catch (RuntimeException e) {
             // The parser also reports invalid schemas with the JDK's exceptions.
-            throw Invalid.because("The schema cannot be parsed: " + e.getMessage());
+            throw SchemaErrors.because("The schema cannot be parsed: " + e.getMessage());
         } catch (StackOverflowError e) {
             // It follows named types recursively, so the depth of the text is no bound.
-            throw Invalid.because("The schema is nested too deeply");
+            throw SchemaErrors.because("The schema is nested too deeply");
         }
     }
 

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.SchemaId;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -130,7 +130,8 @@ final class SchemaLookup {
 
     RegisteredSchema latest(String subject) {
         JsonNode schema = get(versionPath(subject, "latest"), SchemaLookup::isSchema)
-                .orElseThrow(() -> Invalid.because("The schema registry has no version latest of subject " + subject));
+                .orElseThrow(
+                        () -> SchemaErrors.because("The schema registry has no version latest of subject " + subject));
         return resolve(schema, Subjects.context(schema.path("subject").asText(subject)));
     }
 
@@ -140,8 +141,9 @@ final class SchemaLookup {
         List<String> found = id.guid() == null ? contextsOfId(id, contexts, candidates) : contextsOfGuid(id, subject);
         List<String> permitted = found.isEmpty() ? List.of() : contexts.permitted(candidates);
         if (!permitted.isEmpty() && found.stream().noneMatch(permitted::contains)) {
-            throw Invalid.because("Schema " + id + " is in a context that the topic does not use: subject " + subject
-                    + " is read-only in another context, or an alias or the registry's URL selects another context");
+            throw SchemaErrors.because(
+                    "Schema " + id + " is in a context that the topic does not use: subject " + subject
+                            + " is read-only in another context, or an alias or the registry's URL selects another context");
         }
         return !found.isEmpty();
     }
@@ -212,7 +214,7 @@ final class SchemaLookup {
     private RegisteredSchema resolve(JsonNode schema, String context) {
         String type = schema.path("schemaType").asText("AVRO");
         if (!TYPES.contains(type)) {
-            throw Invalid.because("The schema has an unknown type; it must be AVRO, PROTOBUF or JSON");
+            throw SchemaErrors.because("The schema has an unknown type; it must be AVRO, PROTOBUF or JSON");
         }
         references.clear();
         referenceCount = 0;
@@ -239,19 +241,19 @@ final class SchemaLookup {
     /** The version -1 stands for the latest one. */
     private void add(String name, String subject, String version) {
         if (!version.matches("latest|-?[0-9]{1,10}")) {
-            throw Invalid.because("The schema has a reference with an invalid version");
+            throw SchemaErrors.because("The schema has a reference with an invalid version");
         }
         // Old records still need a version that was soft-deleted.
         String path = versionPath(subject, version) + "?deleted=true";
         if (!ancestors.add(path)) {
-            throw Invalid.because("The references of the schema form a cycle");
+            throw SchemaErrors.because("The references of the schema form a cycle");
         }
         if (++referenceCount > MAX_REFERENCES || ancestors.size() > MAX_REFERENCE_DEPTH) {
             throw tooManyReferences();
         }
         JsonNode used = get(path, SchemaLookup::isSchema)
                 .orElseThrow(() ->
-                        Invalid.because("The schema registry does not have a schema that this schema references"));
+                        SchemaErrors.because("The schema registry does not have a schema that this schema references"));
         addReferences(used, Subjects.context(subject));
         references.put(name, new Reference(name, used.path("schema").asText()));
         ancestors.remove(path);
@@ -298,7 +300,7 @@ final class SchemaLookup {
         totalNanos += result.nanos();
         totalBytes += result.heapBytes();
         if (totalBytes > MAX_TOTAL_BYTES) {
-            throw Invalid.because("The schema and its references are larger than " + MAX_TOTAL_BYTES + " bytes");
+            throw SchemaErrors.because("The schema and its references are larger than " + MAX_TOTAL_BYTES + " bytes");
         }
         return result.body();
     }
@@ -312,18 +314,19 @@ final class SchemaLookup {
     }
 
     private static FreshetException noSchema(SchemaId id) {
-        return Invalid.because("The schema registry has no schema with " + (id.guid() == null ? "ID " : "GUID ") + id);
+        return SchemaErrors.because(
+                "The schema registry has no schema with " + (id.guid() == null ? "ID " : "GUID ") + id);
     }
 
     private static FreshetException ambiguous(SchemaId id, String subject) {
-        return Invalid.because("Schema " + id
+        return SchemaErrors.because("Schema " + id
                 + " is ambiguous: it stands for different schemas in several contexts for subject " + subject
                 + ". Select the topic's context: set table.schema.registry to the registry's URL"
                 + " with /contexts/.NAME, or with /contexts/:.: for the default context");
     }
 
     private static FreshetException tooManyReferences() {
-        return Invalid.because("The schema has more than " + MAX_REFERENCES + " references, or more than "
+        return SchemaErrors.because("The schema has more than " + MAX_REFERENCES + " references, or more than "
                 + MAX_REFERENCE_DEPTH + " levels of them");
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.formats.client;
 
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
@@ -32,7 +32,7 @@ final class Subjects {
     /** For a segment of a path, or the value of a query parameter. */
     static String escape(String subject) {
         if (subject.equals(".") || subject.equals("..")) {
-            throw Invalid.because("'.' and '..' are not valid subjects");
+            throw SchemaErrors.because("'.' and '..' are not valid subjects");
         }
         return URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
     }

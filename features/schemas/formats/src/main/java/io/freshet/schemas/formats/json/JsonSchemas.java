@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.SchemaJson;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -74,9 +74,9 @@ public final class JsonSchemas {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw Invalid.because("The schema is not valid JSON: " + e.getOriginalMessage());
+            throw SchemaErrors.because("The schema is not valid JSON: " + e.getOriginalMessage());
         } catch (NumberFormatException e) {
-            throw Invalid.because("The schema contains a number that is out of range");
+            throw SchemaErrors.because("The schema contains a number that is out of range");
         }
     }
 
@@ -166,7 +166,7 @@ public final class JsonSchemas {
             if (name.startsWith("http://json-schema.org/") || name.startsWith("https://json-schema.org/")) {
                 return MissingNode.getInstance();
             }
-            throw Invalid.because("The schema references " + reference
+            throw SchemaErrors.because("The schema references " + reference
                     + ", which is not in the schema registry; register it and add it to the schema's references");
         }
         JsonNode target = part(document, fragment(reference));
@@ -225,7 +225,7 @@ public final class JsonSchemas {
             address = reference;
         }
         if (address.length() > MAX_ADDRESS_LENGTH) {
-            throw Invalid.because(
+            throw SchemaErrors.because(
                     "The schema has an ID or reference of more than " + MAX_ADDRESS_LENGTH + " characters");
         }
         return address;

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a schema says about the types of one value, after its references and combinations are resolved. It describes the value's
- * parts lazily, because schemas can be recursive: {@link JsonShapes#of} resolves them.
+ * The types that a schema allows for one value, after its references and combinations are resolved. It describes the value's parts lazily,
+ * because schemas can be recursive: {@link JsonShapes#of} resolves them.
  *
  * @param kinds that the value can have; all if the schema leaves them open
  * @param format of a string; empty if there is none

@@ -2,7 +2,7 @@
 package io.freshet.schemas.formats.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.json.JsonShape.Kind;
 import io.freshet.schemas.formats.json.JsonShape.Part;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public final class JsonShapes {
     private void spend(int work) {
         steps += work;
         if (steps > MAX_STEPS || depth > MAX_DEPTH) {
-            throw Invalid.because("The schema is too complex: its references and combinations take more than "
+            throw SchemaErrors.because("The schema is too complex: its references and combinations take more than "
                     + MAX_STEPS + " steps or " + MAX_DEPTH + " levels to resolve");
         }
     }
@@ -128,7 +128,7 @@ public final class JsonShapes {
                 kinds, schema.path("format").asText(), properties, others, items, annotations, origins, isImplied);
     }
 
-    /** The values of a tuple or of pattern properties, and the rest. Null if nothing is said about any of them. */
+    /** The values of a tuple or of pattern properties, and the rest. Null if the schema constrains none of them. */
     private static @Nullable Part choice(List<Part> listed, JsonNode rest) {
         boolean isRestOpen = !rest.isObject() ? rest.asBoolean(true) : rest.isEmpty();
         if (listed.isEmpty()) {

@@ -6,8 +6,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.freshet.common.FreshetException;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -108,7 +108,7 @@ public final class ProtobufDefinition {
             throw e;
         } catch (RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
-            throw Invalid.because(
+            throw SchemaErrors.because(
                     subject + " is invalid: " + reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
         }
     }

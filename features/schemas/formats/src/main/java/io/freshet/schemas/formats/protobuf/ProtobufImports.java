@@ -18,7 +18,7 @@ import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
 import com.google.protobuf.compiler.PluginProtos;
 import io.freshet.common.FreshetException;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -128,7 +128,7 @@ final class ProtobufImports {
             throw e;
         } catch (RuntimeException e) {
             // Both libraries report some malformed input with arbitrary unchecked exceptions.
-            throw Invalid.because("The schema cannot be parsed: " + e.getMessage()
+            throw SchemaErrors.because("The schema cannot be parsed: " + e.getMessage()
                     + (missing.isEmpty() ? "" : "; these imports are missing: " + String.join(", ", missing)));
         }
     }

@@ -8,7 +8,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UninitializedMessageException;
 import com.google.protobuf.WireFormat;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public final class ProtobufInput {
             in.checkLastTagWas(0);
             return message.build();
         } catch (IOException | UninitializedMessageException e) {
-            throw Invalid.because("The data does not match its schema: " + e.getMessage());
+            throw SchemaErrors.because("The data does not match its schema: " + e.getMessage());
         }
     }
 
@@ -64,7 +64,7 @@ public final class ProtobufInput {
     /** @param type null within an unknown group */
     private void scan(@Nullable Descriptor type, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
-            throw Invalid.because("The data has more than " + MAX_DEPTH + " levels of nested messages");
+            throw SchemaErrors.because("The data has more than " + MAX_DEPTH + " levels of nested messages");
         }
         if (type != null) {
             budget.count(type.toProto().getFieldCount() / FIELDS_PER_VALUE, depth);
@@ -104,7 +104,7 @@ public final class ProtobufInput {
             in.popLimit(outerLimit);
         } else if (isExact && field.getType() == FieldDescriptor.Type.STRING && !field.needsUtf8Check()) {
             if (!in.readBytes().isValidUtf8()) {
-                throw Invalid.because("The field " + field.getFullName()
+                throw SchemaErrors.because("The field " + field.getFullName()
                         + " is a string, but its value is not valid UTF-8; declare it as bytes");
             }
         } else {

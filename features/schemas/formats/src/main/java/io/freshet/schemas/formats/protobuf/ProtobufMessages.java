@@ -7,9 +7,9 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import io.freshet.common.FreshetException;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.avro.AvroInput;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,7 +116,7 @@ public final class ProtobufMessages {
 
     /** The error for a field that {@link #isUnresolved}. */
     public FreshetException unresolved(FieldDescriptor field) {
-        return Invalid.because("The schema does not define the type "
+        return SchemaErrors.because("The schema does not define the type "
                 + field.toProto().getTypeName() + " of the field " + field.getFullName()
                 + (missingImports.isEmpty()
                         ? "; import the file that defines it"
@@ -132,7 +132,7 @@ public final class ProtobufMessages {
     private static List<Integer> path(AvroInput input) {
         int count = input.readInt();
         if (count < 0 || count > Math.min(input.remaining(), ProtobufSource.MAX_DEPTH)) {
-            throw Invalid.because("The data does not contain a valid Protobuf message index");
+            throw SchemaErrors.because("The data does not contain a valid Protobuf message index");
         }
         if (count == 0) {
             return List.of(0);
@@ -149,7 +149,7 @@ public final class ProtobufMessages {
         Descriptor message = null;
         for (int index : path) {
             if (index < 0 || index >= messages.size()) {
-                throw Invalid.because("The schema has no message at " + path
+                throw SchemaErrors.because("The schema has no message at " + path
                         + (missingImports.isEmpty()
                                 ? ""
                                 : "; these imports are missing: " + String.join(", ", missingImports)));
@@ -168,7 +168,7 @@ public final class ProtobufMessages {
         List<Descriptor> others =
                 siblings.stream().filter(type -> !isMapEntry(type)).limit(2).toList();
         if (others.size() != 1) {
-            throw Invalid.because("The message index " + path + " selects the map entry " + entry.getFullName()
+            throw SchemaErrors.because("The message index " + path + " selects the map entry " + entry.getFullName()
                     + ": the producer counts nested messages differently from the registered schema."
                     + " Let the serializer register the schema, or declare the message at the top level");
         }

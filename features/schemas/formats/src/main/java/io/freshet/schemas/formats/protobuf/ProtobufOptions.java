@@ -13,7 +13,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class ProtobufOptions {
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            throw Invalid.because("The schema has invalid options for the field " + field.getFullName());
+            throw SchemaErrors.because("The schema has invalid options for the field " + field.getFullName());
         }
         return parameters;
     }

@@ -8,7 +8,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,7 +30,7 @@ final class ProtobufSize {
         int excess = file.length - MAX_STRUCTURE_BYTES;
         if (excess > 0
                 && excess > scalarBytes(CodedInputStream.newInstance(file), FileDescriptorProto.getDescriptor(), 0)) {
-            throw Invalid.because("The Protobuf descriptor has more than " + MAX_STRUCTURE_BYTES
+            throw SchemaErrors.because("The Protobuf descriptor has more than " + MAX_STRUCTURE_BYTES
                     + " bytes apart from names and numbers; split it into several files");
         }
     }

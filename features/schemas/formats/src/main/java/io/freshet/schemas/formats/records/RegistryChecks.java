@@ -38,33 +38,34 @@ public final class RegistryChecks implements SchemaChecks {
     private static final int REMEMBERED = 10_000;
     private static final long REMEMBERED_CHARACTERS = 16 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long REFUSED_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REJECTED_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long ACCEPTED_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Clock clock;
     private final RegistryClients clients = new RegistryClients(TIMEOUT);
-    private final ExecutorService questions = Threads.pool("freshet-schema-checks", THREADS, MAX_WAITING);
-    private final Map<Question, Answer> answers = new ConcurrentHashMap<>();
+    private final ExecutorService lookupExecutor = Threads.pool("freshet-schema-checks", THREADS, MAX_WAITING);
+    private final Map<LookupKey, LookupResult> results = new ConcurrentHashMap<>();
     private final KeyedLimit<SchemaSource> lookups = new KeyedLimit<>(MAX_WAITING_PER_REGISTRY);
     private final AtomicLong schemaCharacters = new AtomicLong();
 
-    private record Question(SchemaSource registry, String subject, SchemaId id) {}
+    private record LookupKey(SchemaSource registry, String subject, SchemaId id) {}
 
     /**
-     * @param problem null if the schema is one of the subject's
-     * @param reader of what follows the id; null if there is a problem
-     * @param isSilent whether the registry has said nothing, and {@code problem} why
-     * @param untilNs when it is to be asked again; null while it is being asked
+     * @param problem null if the schema belongs to the subject
+     * @param reader decodes the bytes after the ID; null if there is a problem
+     * @param isSilent whether the registry did not respond, in which case {@code problem} is the cause
+     * @param untilNs when the result expires; null while a lookup is in progress
      */
-    private record Answer(
+    private record LookupResult(
             @Nullable String problem,
             @Nullable Function<byte[], JsonNode> reader,
             boolean isSilent,
             @Nullable Long untilNs) {}
 
     /** While the registry is asked. */
-    private static final Answer ASKED = new Answer("the schema registry lookup is in progress", null, true, null);
+    private static final LookupResult PENDING =
+            new LookupResult("the schema registry lookup is in progress", null, true, null);
 
     public RegistryChecks() {
         this(Clock.system());
@@ -80,89 +81,88 @@ public final class RegistryChecks implements SchemaChecks {
         if (id == null) {
             return SchemaId.MISSING;
         }
-        Question question = new Question(rule.registry(), rule.subject(), id);
-        Answer answer = answers.get(question);
-        if (answer == null || (answer.untilNs != null && clock.nanoTime() - answer.untilNs >= 0)) {
-            ask(question, answer);
-            answer = meanwhile(answer);
+        LookupKey key = new LookupKey(rule.registry(), rule.subject(), id);
+        LookupResult result = results.get(key);
+        if (result == null || (result.untilNs != null && clock.nanoTime() - result.untilNs >= 0)) {
+            query(key, result);
+            result = meanwhile(result);
         }
-        if (answer.isSilent) {
+        if (result.isSilent) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot yet verify that schema " + question.id + " belongs to subject " + rule.subject() + " ("
-                            + answer.problem + "). Nothing was appended; retry the request");
+                    "Cannot yet verify that schema " + key.id + " belongs to subject " + rule.subject() + " ("
+                            + result.problem + "). Nothing was appended; retry the request");
         }
-        return answer.reader == null || !rule.isDecoded() ? answer.problem : unreadable(answer.reader, question, bytes);
+        return result.reader == null || !rule.isDecoded() ? result.problem : unreadable(result.reader, key, bytes);
     }
 
-    private static @Nullable String unreadable(Function<byte[], JsonNode> reader, Question question, ByteBuffer bytes) {
-        byte[] rest = new byte[bytes.remaining() - question.id.sizeBytes()];
-        bytes.duplicate().position(bytes.position() + question.id.sizeBytes()).get(rest);
+    private static @Nullable String unreadable(Function<byte[], JsonNode> reader, LookupKey key, ByteBuffer bytes) {
+        byte[] rest = new byte[bytes.remaining() - key.id.sizeBytes()];
+        bytes.duplicate().position(bytes.position() + key.id.sizeBytes()).get(rest);
         try {
             JsonNode read = reader.apply(rest);
             return read.isMissingNode() ? "The data is empty after the schema ID" : null;
         } catch (RuntimeException e) {
-            return "The data cannot be decoded with schema " + question.id + ": " + e.getMessage();
+            return "The data cannot be decoded with schema " + key.id + ": " + e.getMessage();
         }
     }
 
     /** What applies during a lookup. */
-    private static Answer meanwhile(@Nullable Answer before) {
-        return before == null || before.reader == null ? ASKED : new Answer(null, before.reader, false, null);
+    private static LookupResult meanwhile(@Nullable LookupResult before) {
+        return before == null || before.reader == null ? PENDING : new LookupResult(null, before.reader, false, null);
     }
 
     /** Lets a later record start the lookup again. */
-    private void abandon(Question question, Answer pending, @Nullable Answer before) {
+    private void abandon(LookupKey key, LookupResult pending, @Nullable LookupResult before) {
         if (before == null) {
-            answers.remove(question, pending);
+            results.remove(key, pending);
         } else {
-            answers.replace(question, pending, before);
+            results.replace(key, pending, before);
         }
     }
 
-    private void ask(Question question, @Nullable Answer before) {
-        if (answers.size() >= REMEMBERED) {
+    private void query(LookupKey key, @Nullable LookupResult before) {
+        if (results.size() >= REMEMBERED) {
             schemaCharacters.set(0);
-            answers.clear();
+            results.clear();
         }
-        Answer pending = meanwhile(before);
-        boolean isFirst = before == null
-                ? answers.putIfAbsent(question, pending) == null
-                : answers.replace(question, before, pending);
+        LookupResult pending = meanwhile(before);
+        boolean isFirst =
+                before == null ? results.putIfAbsent(key, pending) == null : results.replace(key, before, pending);
         if (!isFirst) {
             return;
         }
-        if (!lookups.tryAcquire(question.registry)) {
-            abandon(question, pending, before);
+        if (!lookups.tryAcquire(key.registry)) {
+            abandon(key, pending, before);
             return;
         }
         try {
-            questions.execute(() -> {
+            lookupExecutor.execute(() -> {
                 try {
-                    answers.put(question, answer(question, pending.reader));
+                    results.put(key, lookUp(key, pending.reader));
                 } finally {
-                    lookups.release(question.registry);
+                    lookups.release(key.registry);
                 }
             });
         } catch (RejectedExecutionException e) {
-            lookups.release(question.registry);
-            abandon(question, pending, before);
+            lookups.release(key.registry);
+            abandon(key, pending, before);
         }
     }
 
     /** @param known the reader of a schema that was accepted before */
-    private Answer answer(Question question, @Nullable Function<byte[], JsonNode> known) {
+    private LookupResult lookUp(LookupKey key, @Nullable Function<byte[], JsonNode> known) {
         try {
-            SchemaRegistry registry = clients.of(question.registry);
-            if (!registry.isRegisteredUnder(question.id, question.subject)) {
-                return refused("Schema " + question.id + " is not registered under subject " + question.subject);
+            SchemaRegistry registry = clients.of(key.registry);
+            if (!registry.isRegisteredUnder(key.id, key.subject)) {
+                return rejected("Schema " + key.id + " is not registered under subject " + key.subject);
             }
             if (known != null) {
                 return accepted(known);
             }
-            RegisteredSchema schema = registry.byId(question.id, question.subject);
+            RegisteredSchema schema = registry.byId(key.id, key.subject);
             if (schemaCharacters.addAndGet(schema.length()) > REMEMBERED_CHARACTERS) {
-                answers.values().removeIf(old -> old.reader != null);
+                results.values().removeIf(old -> old.reader != null);
                 schemaCharacters.set(schema.length());
             }
             return accepted(
@@ -172,18 +172,18 @@ public final class RegistryChecks implements SchemaChecks {
                 return accepted(known);
             }
             return e.kind() == ErrorKind.INVALID
-                    ? refused(String.valueOf(e.getMessage()))
-                    : new Answer(String.valueOf(e.getMessage()), null, true, clock.nanoTime() + SILENT_NS);
+                    ? rejected(String.valueOf(e.getMessage()))
+                    : new LookupResult(String.valueOf(e.getMessage()), null, true, clock.nanoTime() + SILENT_NS);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            return refused("The schema cannot be parsed: " + e.getMessage());
+            return rejected("The schema cannot be parsed: " + e.getMessage());
         }
     }
 
-    private Answer accepted(Function<byte[], JsonNode> reader) {
-        return new Answer(null, reader, false, clock.nanoTime() + ACCEPTED_NS);
+    private LookupResult accepted(Function<byte[], JsonNode> reader) {
+        return new LookupResult(null, reader, false, clock.nanoTime() + ACCEPTED_NS);
     }
 
-    private Answer refused(String why) {
-        return new Answer(why, null, false, clock.nanoTime() + REFUSED_NS);
+    private LookupResult rejected(String why) {
+        return new LookupResult(why, null, false, clock.nanoTime() + REJECTED_NS);
     }
 }

@@ -11,8 +11,8 @@ import io.freshet.schemas.api.RecordTexts;
 import io.freshet.schemas.api.RecordTexts.Text;
 import io.freshet.schemas.api.SchemaId;
 import io.freshet.schemas.api.SchemaSource;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.TextBudget;
 import io.freshet.schemas.formats.avro.AvroSchemas;
 import io.freshet.schemas.formats.avro.AvroText;
@@ -72,14 +72,14 @@ public final class SchemaTexts implements RecordTexts {
     public Text read(SchemaSource registry, String subject, byte[] bytes) {
         SchemaId id = SchemaId.at(ByteBuffer.wrap(bytes));
         if (id == null) {
-            throw Invalid.because(SchemaId.MISSING);
+            throw SchemaErrors.because(SchemaId.MISSING);
         }
         Reader reader = reader(new Id(registry, subject, id));
         JsonNode value = reader.reader.apply(Arrays.copyOfRange(bytes, id.sizeBytes(), bytes.length));
         return new Text(reader.format, TextBudget.write(JSON, value));
     }
 
-    /** One question at a time: while a registry is slow, others would only ask it the same. */
+    /** Synchronized, so that a slow registry does not receive duplicate concurrent lookups. */
     private synchronized Reader reader(Id id) {
         Cached known = cached(id);
         if (known != null) {
@@ -113,7 +113,7 @@ public final class SchemaTexts implements RecordTexts {
             }
             throw e;
         } catch (StackOverflowError e) {
-            throw Invalid.because("The schema is nested too deeply");
+            throw SchemaErrors.because("The schema is nested too deeply");
         }
     }
 
@@ -137,7 +137,7 @@ public final class SchemaTexts implements RecordTexts {
                 yield new Reader(schema.type(), bytes -> ProtobufText.read(messages, bytes, budgets));
             }
             case "JSON" -> new Reader(schema.type(), bytes -> json(bytes, budgets.get()));
-            default -> throw Invalid.because("The schema has the unknown type " + schema.type());
+            default -> throw SchemaErrors.because("The schema has the unknown type " + schema.type());
         };
     }
 
@@ -150,7 +150,7 @@ public final class SchemaTexts implements RecordTexts {
             }
             return JSON.readTree(bytes);
         } catch (IOException e) {
-            throw Invalid.because("The data is not valid JSON");
+            throw SchemaErrors.because("The data is not valid JSON");
         }
     }
 }

@@ -21,13 +21,13 @@ public final class TestRegistry implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpServer server;
-    private final Map<String, JsonNode> answers = new HashMap<>();
+    private final Map<String, JsonNode> responses = new HashMap<>();
     private final AtomicInteger failures = new AtomicInteger();
     private int lastId;
 
     public TestRegistry() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
@@ -35,7 +35,7 @@ public final class TestRegistry implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** The next requests are answered with the status 503. */
+    /** Responds to the next requests with status 503. */
     public void fail(int requests) {
         failures.set(requests);
     }
@@ -48,25 +48,25 @@ public final class TestRegistry implements AutoCloseable {
     /** Registers a new version of {@code subject}; returns its id. */
     public synchronized int register(String subject, String type, String schema) {
         lastId++;
-        ObjectNode answer = JSON.createObjectNode().put("schema", schema).put("id", lastId);
+        ObjectNode response = JSON.createObjectNode().put("schema", schema).put("id", lastId);
         if (!type.equals("AVRO")) {
-            answer.put("schemaType", type);
+            response.put("schemaType", type);
         }
-        answers.put("/schemas/ids/" + lastId, answer);
-        answers.put(
+        responses.put("/schemas/ids/" + lastId, response);
+        responses.put(
                 "/schemas/ids/" + lastId + "/versions",
                 JSON.createArrayNode()
                         .add(JSON.createObjectNode().put("subject", subject).put("version", 1)));
-        answers.put("/subjects/" + subject + "/versions/latest", answer);
-        answers.put("/subjects/" + subject + "/versions/1", answer);
+        responses.put("/subjects/" + subject + "/versions/latest", response);
+        responses.put("/subjects/" + subject + "/versions/1", response);
         return lastId;
     }
 
     /** Also makes the schema with this ID available by a GUID. */
     public synchronized UUID guid(int id) {
         UUID guid = new UUID(0x1234_5678_9abc_def0L, id);
-        answers.put("/schemas/guids/" + guid, Objects.requireNonNull(answers.get("/schemas/ids/" + id)));
-        answers.put(
+        responses.put("/schemas/guids/" + guid, Objects.requireNonNull(responses.get("/schemas/ids/" + id)));
+        responses.put(
                 "/schemas/guids/" + guid + "/ids",
                 JSON.createArrayNode()
                         .add(JSON.createObjectNode().put("context", ".").put("id", id)));
@@ -76,18 +76,18 @@ public final class TestRegistry implements AutoCloseable {
     /** Gives the ID a second meaning for the subject, in the context {@code .other}. */
     public synchronized void reuseInOtherContext(int id, String subject, String schema) {
         String qualified = ":.other:" + subject;
-        answers.put("/contexts", JSON.createArrayNode().add(".").add(".other"));
-        answers.put(
+        responses.put("/contexts", JSON.createArrayNode().add(".").add(".other"));
+        responses.put(
                 "/schemas/ids/" + id + "?subject=" + qualified,
                 JSON.createObjectNode().put("schema", schema));
-        answers.put(
+        responses.put(
                 "/schemas/ids/" + id + "/versions?deleted=true&subject=" + qualified,
                 JSON.createArrayNode().add(JSON.createObjectNode().put("subject", qualified)));
     }
 
-    /** Says that the newest schema of {@code subject} uses another one's first version. */
+    /** Adds a reference from the latest schema of {@code subject} to the first version of another subject. */
     public synchronized void refer(String subject, String name, String otherSubject) {
-        ((ObjectNode) Objects.requireNonNull(answers.get("/subjects/" + subject + "/versions/latest")))
+        ((ObjectNode) Objects.requireNonNull(responses.get("/subjects/" + subject + "/versions/latest")))
                 .putArray("references")
                 .addObject()
                 .put("name", name)
@@ -95,17 +95,18 @@ public final class TestRegistry implements AutoCloseable {
                 .put("version", 1);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        JsonNode answer;
+    private void respond(HttpExchange exchange) throws IOException {
+        JsonNode response;
         synchronized (this) {
             String path = exchange.getRequestURI().getPath();
-            answer = answers.getOrDefault(path + "?" + exchange.getRequestURI().getQuery(), answers.get(path));
+            response =
+                    responses.getOrDefault(path + "?" + exchange.getRequestURI().getQuery(), responses.get(path));
         }
         boolean isFailing = failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
-        int status = isFailing ? 503 : answer == null ? 404 : 200;
-        String body = isFailing || answer == null
+        int status = isFailing ? 503 : response == null ? 404 : 200;
+        String body = isFailing || response == null
                 ? "{\"error_code\": 40403, \"message\": \"Schema not found\"}"
-                : answer.toString();
+                : response.toString();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length);
         exchange.getResponseBody().write(bytes);

@@ -92,7 +92,7 @@ class SchemaTextsTest {
     }
 
     @Test
-    void valuesReadAsTheirSchemasSay() throws IOException {
+    void valuesReadAsTheirSchemasSpecify() throws IOException {
         RecordTexts texts = new SchemaTexts();
         int avro = registry.register("a", "AVRO", AVRO);
         int protobuf = registry.register("p", "PROTOBUF", PROTOBUF);
@@ -113,7 +113,7 @@ class SchemaTextsTest {
     }
 
     @Test
-    void whatCannotBeReadSaysWhy() {
+    void whatCannotBeReadExplainsWhy() {
         RecordTexts texts = new SchemaTexts();
         int avro = registry.register("a", "AVRO", AVRO);
         assertThatThrownBy(() -> texts.read(source(), "orders-value", withId(avro, (byte) 1)))

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.SchemaJson;
 import io.freshet.schemas.formats.avro.AvroSchemas;
 import io.freshet.schemas.registry.format.JsonTrees;
@@ -44,7 +44,7 @@ public final class AvroFormat implements SchemaFormat {
         names.add(tree(source.text()));
         String misspelling = names.misspelling();
         if (isStrict && misspelling != null) {
-            throw Invalid.because(misspelling);
+            throw SchemaErrors.because(misspelling);
         }
         source.references().forEach(reference -> names.add(tree(reference.text())));
         Schema schema = AvroSchemas.parse(source);
@@ -60,7 +60,7 @@ public final class AvroFormat implements SchemaFormat {
         try {
             return schema.toString(referenced, false);
         } catch (AvroRuntimeException | StackOverflowError e) {
-            throw Invalid.because("The schema is nested too deeply");
+            throw SchemaErrors.because("The schema is nested too deeply");
         }
     }
 
@@ -68,7 +68,7 @@ public final class AvroFormat implements SchemaFormat {
         try {
             JsonNode tree = JSON.readTree(text);
             if (tree.isMissingNode()) {
-                throw Invalid.because("The schema is empty");
+                throw SchemaErrors.because("The schema is empty");
             }
             return tree;
         } catch (JsonProcessingException e) {

@@ -2,7 +2,7 @@
 package io.freshet.schemas.registry.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.registry.format.JsonTrees;
 import org.apache.avro.NameValidator;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +30,8 @@ final class AvroNames {
     void add(JsonNode schema) {
         requireValid(schema);
         if (count * longestQualifier > MAX_TOTAL_LENGTH) {
-            throw Invalid.because("The schema has too many types and aliases for a namespace of " + longestQualifier
-                    + " characters; shorten the namespace");
+            throw SchemaErrors.because("The schema has too many types and aliases for a namespace of "
+                    + longestQualifier + " characters; shorten the namespace");
         }
     }
 
@@ -84,8 +84,8 @@ final class AvroNames {
 
     private static void requireShort(String kind, String name) {
         if (name.length() > MAX_LENGTH) {
-            throw Invalid.because("The " + kind + " '" + JsonTrees.abbreviate(name) + "' has more than " + MAX_LENGTH
-                    + " characters");
+            throw SchemaErrors.because("The " + kind + " '" + JsonTrees.abbreviate(name) + "' has more than "
+                    + MAX_LENGTH + " characters");
         }
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.registry.format;
 
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 
 /** Limits the work of comparing two schemas. It counts steps instead of time, so all brokers reach the same result. Not thread-safe. */
 public final class Steps {
@@ -13,7 +13,7 @@ public final class Steps {
     public void take(long steps) {
         taken += steps;
         if (taken > MAX) {
-            throw Invalid.because("The schemas are too complex to compare: the check takes more than " + MAX
+            throw SchemaErrors.because("The schemas are too complex to compare: the check takes more than " + MAX
                     + " steps. Simplify the schema, or set the subject's compatibility level to NONE");
         }
     }

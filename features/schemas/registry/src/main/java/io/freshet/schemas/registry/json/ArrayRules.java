@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /** The reader's keywords for the elements of arrays. */
-record ArrayRules(Inclusion inclusion, Node reader, Written written, Problems problems) {
+record ArrayRules(Inclusion inclusion, Node reader, WriterConstraints written, Problems problems) {
     void check() {
         BigDecimal maxItems = written.maximum("maxItems");
         int size = maxItems == null
@@ -20,7 +20,7 @@ record ArrayRules(Inclusion inclusion, Node reader, Written written, Problems pr
         for (int index = 0;
                 index <= Math.max(readerTuple, writerTuple) && index < size && !problems.isFull();
                 index++) {
-            Written item = item(index);
+            WriterConstraints item = item(index);
             List<String> found = inclusion.check(reader.item(index), item);
             if (!found.isEmpty() && index < readerTuple && item.nodes.stream().allMatch(Node::acceptsAnything)) {
                 problems.add(
@@ -42,7 +42,7 @@ record ArrayRules(Inclusion inclusion, Node reader, Written written, Problems pr
         }
     }
 
-    private Written item(int index) {
+    private WriterConstraints item(int index) {
         return inclusion.written(
                 written.nodes.stream().map(node -> node.item(index)).toList());
     }
@@ -52,11 +52,11 @@ record ArrayRules(Inclusion inclusion, Node reader, Written written, Problems pr
         BigDecimal maximum = reader.numbers.get("maxContains");
         for (Node node : written.nodes) {
             if (node.has("contains") && minContains(node).compareTo(minContains(reader)) >= 0) {
-                BigDecimal most = node.numbers.get("maxContains");
+                BigDecimal max = node.numbers.get("maxContains");
                 if (maximum == null
                         ? inclusion.holds(wanted, inclusion.written(node.all("contains")))
-                        : most != null
-                                && most.compareTo(maximum) <= 0
+                        : max != null
+                                && max.compareTo(maximum) <= 0
                                 && inclusion.equivalence.holds(wanted, node.one("contains"))) {
                     return true;
                 }

@@ -26,7 +26,7 @@ final class Cases {
     }
 
     /** The branches of the first union of which no branch is chosen; empty if there is none. */
-    Collection<Node> undecidedUnion(Written written) {
+    Collection<Node> undecidedUnion(WriterConstraints written) {
         for (Node node : written.nodes) {
             for (String keyword : List.of("anyOf", "oneOf")) {
                 steps.take(node.all(keyword).size() / 8);
@@ -39,7 +39,7 @@ final class Cases {
     }
 
     /** The branches of an undecided union, or else the values of an undecided enumeration; empty if there is neither. */
-    Collection<Node> alternatives(Written written) {
+    Collection<Node> alternatives(WriterConstraints written) {
         Collection<Node> branches = undecidedUnion(written);
         if (!branches.isEmpty() || written.constant != null) {
             return branches;
@@ -54,7 +54,7 @@ final class Cases {
     }
 
     /** One case for each kind, or for each value of a kind with few values; empty if the value cannot be narrowed down that way. */
-    List<Node> byKind(Written written) {
+    List<Node> byKind(WriterConstraints written) {
         if (written.kinds.size() > 1) {
             return written.kinds.stream().map(this::kind).toList();
         } else if (written.constant == null && written.kinds.contains(Kind.BOOLEAN)) {

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** The reader's keywords that apply other schemas to the same value. */
-record CombinatorRules(Inclusion inclusion, Node reader, Written written, Problems problems) {
+record CombinatorRules(Inclusion inclusion, Node reader, WriterConstraints written, Problems problems) {
     void check() {
         for (String keyword : List.of("$ref", "allOf")) {
             for (Node part : reader.all(keyword)) {
@@ -82,8 +82,8 @@ record CombinatorRules(Inclusion inclusion, Node reader, Written written, Proble
 
     private void checkCondition() {
         Node condition = reader.one("if");
-        Written matching = written.and(condition);
-        Written other = written;
+        WriterConstraints matching = written.and(condition);
+        WriterConstraints other = written;
         for (Node node : written.nodes) {
             if (isSame("if", node)) {
                 matching = matching.and(node.one("then"));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schemas.registry.json;
 
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.registry.format.Steps;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * reject a harmless change but does not accept a harmful one.
  *
  * <p>A goal that recurs while it is being proved is assumed to hold. That is an induction on the size of the value: without entering a
- * property or an item, each step either descends in the reader, which has no such cycles, or adds a node to what is {@link Written}.
+ * property or an item, each step either descends in the reader, which has no such cycles, or adds a node to what is {@link WriterConstraints}.
  */
 final class Inclusion {
     private static final int MAX_DEPTH = 250;
@@ -62,32 +62,32 @@ final class Inclusion {
     }
 
     private static RuntimeException tooDeep() {
-        return Invalid.because("The schemas are too complex to compare: a change is nested too deeply. "
+        return SchemaErrors.because("The schemas are too complex to compare: a change is nested too deeply. "
                 + "Simplify the schema, or set the subject's compatibility level to NONE");
     }
 
-    Written written(Collection<Node> nodes) {
-        return new Written(nodes, steps);
+    WriterConstraints written(Collection<Node> nodes) {
+        return new WriterConstraints(nodes, steps);
     }
 
-    boolean holds(Node reader, Written written) {
+    boolean holds(Node reader, WriterConstraints written) {
         return check(reader, written).isEmpty();
     }
 
-    boolean isImpossible(Written written) {
+    boolean isImpossible(WriterConstraints written) {
         return holds(Node.NOTHING, written);
     }
 
     /** Whether no written value is valid against {@code schema}. */
-    boolean excludes(Written written, Node schema) {
+    boolean excludes(WriterConstraints written, Node schema) {
         return !written.nodes.contains(schema) && isImpossible(written.and(schema));
     }
 
-    boolean isUnchanged(Node reader, Written written) {
+    boolean isUnchanged(Node reader, WriterConstraints written) {
         return written.nodes.stream().anyMatch(node -> equivalence.holds(reader, node));
     }
 
-    List<String> check(Node reader, Written written) {
+    List<String> check(Node reader, WriterConstraints written) {
         steps.take(1 + written.nodes.size());
         if (written.kinds.isEmpty() || reader.acceptsAnything()) {
             return List.of();
@@ -124,7 +124,7 @@ final class Inclusion {
     }
 
     /** Splits the writer into cases only if it must, because their number can be exponential. */
-    private List<String> prove(Node reader, Written written) {
+    private List<String> prove(Node reader, WriterConstraints written) {
         List<String> problems = checkKeywords(reader, written);
         if (problems.isEmpty()) {
             return problems;
@@ -137,7 +137,7 @@ final class Inclusion {
         return !kinds.isEmpty() && checkCases(reader, written, kinds).isEmpty() ? List.of() : problems;
     }
 
-    private List<String> checkCases(Node reader, Written written, Collection<Node> alternatives) {
+    private List<String> checkCases(Node reader, WriterConstraints written, Collection<Node> alternatives) {
         for (Node alternative : alternatives) {
             List<String> problems = check(reader, written.and(alternative));
             if (!problems.isEmpty()) {
@@ -147,7 +147,7 @@ final class Inclusion {
         return List.of();
     }
 
-    private List<String> checkKeywords(Node reader, Written written) {
+    private List<String> checkKeywords(Node reader, WriterConstraints written) {
         Problems problems = new Problems(reader);
         if (reader.kinds.isEmpty()) {
             if (!isContradictory(written)) {
@@ -169,7 +169,7 @@ final class Inclusion {
     }
 
     /** Whether a required property can have no value, or the value would match a schema that it must not match. */
-    private boolean isContradictory(Written written) {
+    private boolean isContradictory(WriterConstraints written) {
         if (written.kinds.equals(Set.of(Kind.OBJECT))) {
             for (String name : written.required) {
                 if (isImpossible(ObjectRules.property(this, written, name))) {

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.SchemaJson;
 import io.freshet.schemas.formats.json.JsonSchemas;
 import io.freshet.schemas.registry.format.JsonTrees;
@@ -46,7 +46,7 @@ public final class JsonSchemaFormat implements SchemaFormat {
         } catch (JsonProcessingException e) {
             throw SchemaJson.notJson(e);
         } catch (NumberFormatException e) {
-            throw Invalid.because("The schema contains a number that is out of range");
+            throw SchemaErrors.because("The schema contains a number that is out of range");
         }
     }
 

@@ -2,7 +2,7 @@
 package io.freshet.schemas.registry.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.json.JsonSchemas;
 import io.freshet.schemas.registry.format.JsonTrees;
 import java.math.BigDecimal;
@@ -108,7 +108,7 @@ final class Nodes {
                 || reference.startsWith("https://json-schema.org/")) {
             node.opaque.put("$ref", reference);
         } else {
-            throw Invalid.because("The $ref at " + node.location + " points to " + JsonTrees.abbreviate(reference)
+            throw SchemaErrors.because("The $ref at " + node.location + " points to " + JsonTrees.abbreviate(reference)
                     + ", which does not exist");
         }
     }
@@ -161,7 +161,7 @@ final class Nodes {
                 if (!value.isArray()) {
                     node.add(keyword, node(value, at));
                 } else if (json.has("prefixItems")) {
-                    throw Invalid.because(
+                    throw SchemaErrors.because(
                             "The schema at " + node.location + " has both prefixItems and a list of items; remove one");
                 } else {
                     addAll(node, "prefixItems", value, at);
@@ -197,7 +197,7 @@ final class Nodes {
         String key = Node.key(constant);
         constantsLength += key.length();
         if (constantsLength > MAX_CONSTANTS_LENGTH) {
-            throw Invalid.because("The constants of the schema have more than " + MAX_CONSTANTS_LENGTH
+            throw SchemaErrors.because("The constants of the schema have more than " + MAX_CONSTANTS_LENGTH
                     + " characters in total; remove each $ref that points into a const or an enum");
         }
         return key;
@@ -234,7 +234,7 @@ final class Nodes {
         }
         for (Node node : nodes) {
             if (uses.getOrDefault(node, 0) > 0 && node.has("$ref")) {
-                throw Invalid.because("The $ref at " + node.location
+                throw SchemaErrors.because("The $ref at " + node.location
                         + " is part of a cycle that never enters a property or an item, so validation would not end");
             }
         }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reader's keywords for the properties of objects. */
-record ObjectRules(Inclusion inclusion, Node reader, Written written, Problems problems) {
+record ObjectRules(Inclusion inclusion, Node reader, WriterConstraints written, Problems problems) {
     private static final List<String> DEPENDENCIES = List.of("dependencies", "dependentRequired", "dependentSchemas");
 
     void check() {
@@ -32,7 +32,8 @@ record ObjectRules(Inclusion inclusion, Node reader, Written written, Problems p
         checkUnnamedProperties();
         checkDependencies();
         if (reader.has("propertyNames")) {
-            Written name = inclusion.written(written.all("propertyNames")).and(inclusion.cases.kind(Kind.STRING));
+            WriterConstraints name =
+                    inclusion.written(written.all("propertyNames")).and(inclusion.cases.kind(Kind.STRING));
             problems.addAll(inclusion.check(reader.one("propertyNames"), name));
         }
         if (reader.has("unevaluatedProperties")
@@ -42,7 +43,7 @@ record ObjectRules(Inclusion inclusion, Node reader, Written written, Problems p
     }
 
     /** What is known about the value of a property. */
-    static Written property(Inclusion inclusion, Written object, String name) {
+    static WriterConstraints property(Inclusion inclusion, WriterConstraints object, String name) {
         List<Node> schemas = new ArrayList<>();
         for (Node node : object.nodes) {
             Node declared = node.named("properties").get(name);
@@ -74,7 +75,7 @@ record ObjectRules(Inclusion inclusion, Node reader, Written written, Problems p
     }
 
     private void checkProperty(String name) {
-        Written value = property(inclusion, written, name);
+        WriterConstraints value = property(inclusion, written, name);
         Node declared = reader.named("properties").get(name);
         if (declared != null) {
             List<String> found = inclusion.check(declared, value);
@@ -166,7 +167,7 @@ record ObjectRules(Inclusion inclusion, Node reader, Written written, Problems p
     private void checkDependencies() {
         for (String keyword : DEPENDENCIES) {
             reader.named(keyword).forEach((name, schema) -> {
-                Written object = written.and(inclusion.cases.kind(Kind.OBJECT))
+                WriterConstraints object = written.and(inclusion.cases.kind(Kind.OBJECT))
                         .and(DEPENDENCIES.stream()
                                 .flatMap(any -> Stream.of(under(any, name)))
                                 .toArray(Node[]::new));

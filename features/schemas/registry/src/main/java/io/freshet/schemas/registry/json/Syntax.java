@@ -2,7 +2,7 @@
 package io.freshet.schemas.registry.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.schemas.formats.Invalid;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.registry.format.JsonTrees;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -116,7 +116,7 @@ final class Syntax {
     /** Fails with INVALID if the tree contains a number that is too large or too small to compute with. */
     static void requireModerateNumbers(JsonNode tree) {
         if (tree.isNumber() && Math.abs((long) tree.decimalValue().scale()) > MAX_EXPONENT) {
-            throw Invalid.because("The schema contains the number " + JsonTrees.abbreviate(tree)
+            throw SchemaErrors.because("The schema contains the number " + JsonTrees.abbreviate(tree)
                     + ", whose exponent exceeds " + MAX_EXPONENT);
         }
         for (JsonNode part : tree) {
@@ -140,7 +140,7 @@ final class Syntax {
 
     private static void require(boolean condition, String location, String expected) {
         if (!condition) {
-            throw Invalid.because("The value at " + location + " must be " + expected);
+            throw SchemaErrors.because("The value at " + location + " must be " + expected);
         }
     }
 }

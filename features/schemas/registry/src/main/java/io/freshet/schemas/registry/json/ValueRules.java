@@ -2,7 +2,7 @@
 package io.freshet.schemas.registry.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.schemas.registry.json.Written.Bound;
+import io.freshet.schemas.registry.json.WriterConstraints.Bound;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The reader's keywords that have no subschemas: types, enumerations, bounds and patterns. */
-record ValueRules(Inclusion inclusion, Node reader, Written written, Problems problems) {
+record ValueRules(Inclusion inclusion, Node reader, WriterConstraints written, Problems problems) {
     void check() {
         if (checkEnumeration() && !reader.kinds.containsAll(written.kinds)) {
             List<Kind> lost = written.kinds.stream()

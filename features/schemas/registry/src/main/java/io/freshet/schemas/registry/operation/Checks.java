@@ -80,7 +80,7 @@ public final class Checks {
         Definition schema = candidate.definition();
         Map<String, String> references = new LinkedHashMap<>();
         candidate.references().forEach(reference -> references.put(reference.name(), reference.text()));
-        return ask(
+        return query(
                 state,
                 subject,
                 name -> once(
@@ -90,12 +90,12 @@ public final class Checks {
 
     /** Which topic or table needs the subject or one of its aliases. */
     Optional<String> need(State state, Subject subject) {
-        return ask(state, subject, name -> once(List.of("need", name), () -> timed(() -> users.need(name))));
+        return query(state, subject, name -> once(List.of("need", name), () -> timed(() -> users.need(name))));
     }
 
-    private static Optional<String> ask(State state, Subject subject, Function<String, Optional<String>> question) {
+    private static Optional<String> query(State state, Subject subject, Function<String, Optional<String>> request) {
         return Stream.concat(Stream.of(subject), state.settings().aliasesOf(subject))
-                .map(name -> question.apply(name.toString()))
+                .map(name -> request.apply(name.toString()))
                 .flatMap(Optional::stream)
                 .findFirst();
     }

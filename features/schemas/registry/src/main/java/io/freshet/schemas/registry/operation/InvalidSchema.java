@@ -3,8 +3,8 @@ package io.freshet.schemas.registry.operation;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.registry.avro.AvroFormat;
 import io.freshet.schemas.registry.format.ParsedSchema;
 import io.freshet.schemas.registry.model.Definition;
@@ -71,6 +71,6 @@ record InvalidSchema(SchemaType type, String text, List<Reference> references, S
 
     @Override
     public List<String> problemsReading(ParsedSchema writer) {
-        throw Invalid.because(reason);
+        throw SchemaErrors.because(reason);
     }
 }

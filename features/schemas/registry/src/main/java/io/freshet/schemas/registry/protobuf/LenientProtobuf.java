@@ -4,9 +4,9 @@ package io.freshet.schemas.registry.protobuf;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.freshet.schemas.formats.Invalid;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.SchemaErrors;
 import io.freshet.schemas.formats.protobuf.ProtobufMessages;
 import io.freshet.schemas.registry.format.ParsedSchema;
 import java.util.Base64;
@@ -21,7 +21,7 @@ public final class LenientProtobuf {
         List<Descriptor> messages = ProtobufMessages.of(new RegisteredSchema("PROTOBUF", text, references), true)
                 .topLevel();
         if (messages.isEmpty()) {
-            throw Invalid.because("The schema has no message");
+            throw SchemaErrors.because("The schema has no message");
         }
         FileDescriptor file = messages.get(0).getFile();
         FileDescriptorProto.Builder reduced = file.toProto().toBuilder()

@@ -15,16 +15,16 @@ import java.util.function.Supplier;
 record TimedUsers(SchemaUsers users, ExecutorService threads, Duration timeout) implements SchemaUsers {
     @Override
     public Optional<String> rejection(String subject, String type, String text, Map<String, String> references) {
-        return ask(subject, () -> users.rejection(subject, type, text, references));
+        return query(subject, () -> users.rejection(subject, type, text, references));
     }
 
     @Override
     public Optional<String> need(String subject) {
-        return ask(subject, () -> users.need(subject));
+        return query(subject, () -> users.need(subject));
     }
 
-    private Optional<String> ask(String subject, Supplier<Optional<String>> question) {
-        CompletableFuture<Optional<String>> result = CompletableFuture.supplyAsync(question, threads);
+    private Optional<String> query(String subject, Supplier<Optional<String>> request) {
+        CompletableFuture<Optional<String>> result = CompletableFuture.supplyAsync(request, threads);
         try {
             return Waiting.on("The check", timeout, result);
         } catch (FreshetException e) {

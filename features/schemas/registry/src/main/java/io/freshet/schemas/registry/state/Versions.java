@@ -64,7 +64,7 @@ public final class Versions {
                 .filter(isVisible);
     }
 
-    /** Fails with the error that says whether the subject or the version is missing. */
+    /** Fails with different errors for a missing subject and a missing version. */
     public Version require(Subject subject, int number, boolean includesDeleted) {
         return find(subject, number, includesDeleted).orElseThrow(() -> {
             requireSubject(subject, includesDeleted);

@@ -7,9 +7,9 @@ import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
+import io.freshet.tables.engine.deadletters.DeadLetterFile;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFile;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.SchemaIds;
 import io.freshet.tables.engine.formats.SeenSchemas;
@@ -58,7 +58,7 @@ public final class Round {
     private final Map<Integer, Count> counts = new HashMap<>();
     private final Supplier<Trial> trials;
     private @Nullable Trial trial;
-    private @Nullable LetterFile letters;
+    private @Nullable DeadLetterFile letters;
     private boolean mayStop;
     private @Nullable FreshetException blocker;
 
@@ -126,7 +126,7 @@ public final class Round {
             if (part.reason().isEmpty()) {
                 convert(part.records());
             } else {
-                add(new Converted(part.records().get(0), null, null, part.reason(), false));
+                add(new ConvertedRecord(part.records().get(0), null, null, part.reason(), false));
             }
         }
     }
@@ -154,7 +154,7 @@ public final class Round {
         batch.freezeColumns();
         int count = 0;
         try {
-            for (Converted converted : batch.convert(records)) {
+            for (ConvertedRecord converted : batch.convert(records)) {
                 if (converted.isBlocking() || batch.changesProperties()) {
                     return Optional.of(new Rest(records.subList(count, records.size()), true));
                 }
@@ -170,7 +170,7 @@ public final class Round {
         return Optional.empty();
     }
 
-    private void add(Converted converted) {
+    private void add(ConvertedRecord converted) {
         Count count = countOf(converted.record());
         ConsumerRecord<?, ?> record = converted.record();
         if (mayStop && blocker == null && converted.isBlocking()) {
@@ -323,7 +323,7 @@ public final class Round {
 
     /** Ends the file of dead letters; empty if there are none. */
     public Optional<String> finishLetters() {
-        return Optional.ofNullable(letters).map(LetterFile::finish);
+        return Optional.ofNullable(letters).map(DeadLetterFile::finish);
     }
 
     /** Ends the files of rows. */

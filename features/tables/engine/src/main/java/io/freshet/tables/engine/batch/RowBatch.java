@@ -5,7 +5,7 @@ import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.SchemaChange;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.UpsertEffects;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.rows.FileShape;
@@ -19,7 +19,7 @@ import io.freshet.tables.engine.rows.UpsertFiles;
 import io.freshet.tables.engine.rows.Upserts;
 import io.freshet.tables.engine.settings.Envelope;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +69,7 @@ public final class RowBatch {
             Map<Integer, PartitionProgress> from) {
         this.commitId = commitId;
         committed = table;
-        this.table = new GrowingTable(table, WantedArrangement.of(settings));
+        this.table = new GrowingTable(table, ConfiguredArrangement.of(settings));
         rows = new RowFiles(commitId);
         from.forEach((partition, progress) -> applied.put(partition, progress.rows()));
         truncation = Truncation.of(table, partition -> applied.getOrDefault(partition, 0L));
@@ -86,7 +86,7 @@ public final class RowBatch {
     }
 
     /** Reports which records fit; nothing is written yet. Each must be added before the next is taken, which may change the columns. */
-    public Iterable<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+    public Iterable<ConvertedRecord> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
         return converter.convert(records, slice -> {
             if (!shape.isOf(table.table())) {
                 shape = FileShape.of(table.table());
@@ -97,12 +97,15 @@ public final class RowBatch {
         });
     }
 
-    private static List<Record> rowsOf(List<Converted> converted) {
-        return converted.stream().map(Converted::row).filter(Objects::nonNull).toList();
+    private static List<Record> rowsOf(List<ConvertedRecord> converted) {
+        return converted.stream()
+                .map(ConvertedRecord::row)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Writes the row of a record that fits; returns its digest, 0 if it may still be replaced. */
-    public long add(Converted converted) {
+    public long add(ConvertedRecord converted) {
         Record row = converted.row();
         if (!isUpsert) {
             return row == null ? 0 : rows.add(table.table(), shape, row, HeapSize.ofRecord(converted.record()));

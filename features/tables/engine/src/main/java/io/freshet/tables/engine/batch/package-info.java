@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Records on their way into a table: rows and dead letters in files that a commit will name. */
+/** Writes records, as rows and dead letters, to the files that a later commit adds to a table. */
 @NullMarked
 package io.freshet.tables.engine.batch;
 

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where a cluster's catalog is for programs outside of it.
+ * The address of a cluster's catalog for external programs.
  *
- * @param node {@code host:port} of any broker's HTTP listener, or a URL, as {@code https://host:port}
- * @param headers that tell who asks
- * @param tls a Kafka client's settings of certificates; without any, those that Java trusts hold
+ * @param node {@code host:port} of any broker's HTTP listener, or a URL such as {@code https://host:port}
+ * @param headers the authentication headers
+ * @param tls a Kafka client's certificate settings; if empty, Java's default truststore is used
  */
 public record CatalogAddress(String node, Map<String, String> headers, Map<String, String> tls) {
     public CatalogAddress {
@@ -17,7 +17,7 @@ public record CatalogAddress(String node, Map<String, String> headers, Map<Strin
         tls = Map.copyOf(tls);
     }
 
-    /** Where nobody logs in. */
+    /** An address without authentication. */
     public static CatalogAddress of(String node) {
         return new CatalogAddress(node, Map.of(), Map.of());
     }

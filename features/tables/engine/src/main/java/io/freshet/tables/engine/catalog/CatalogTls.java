@@ -28,10 +28,10 @@ public final class CatalogTls implements TLSConfigurer {
 
     @Override
     public SSLContext sslContext() {
-        SSLContext made = context;
-        if (made == null) {
+        SSLContext created = context;
+        if (created == null) {
             throw new IllegalStateException("initialize must be called first");
         }
-        return made;
+        return created;
     }
 }

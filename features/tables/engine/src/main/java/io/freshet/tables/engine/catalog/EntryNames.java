@@ -13,7 +13,7 @@ import java.util.List;
  * have. Needs nothing of Iceberg.
  */
 public final class EntryNames {
-    /** Property of each table that a cluster has made: its name as a JSON list. Whoever finds its files knows by it what they are. */
+    /** A property of each table that a cluster creates: its name as a JSON list, so that the table can be identified from its files. */
     public static final String TABLE_PROPERTY = "freshet.table";
 
     static final String SEPARATOR = "\u001f";

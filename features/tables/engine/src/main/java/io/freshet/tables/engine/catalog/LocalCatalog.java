@@ -20,12 +20,12 @@ final class LocalCatalog {
 
     private LocalCatalog() {}
 
-    static JdbcCatalog connect(Path folder, Supplier<JdbcCatalog> catalogs) {
+    static JdbcCatalog connect(Path directory, Supplier<JdbcCatalog> catalogs) {
         Map<String, String> properties = Map.of(
                 "uri",
-                "jdbc:sqlite:" + folder.resolve(FILE),
+                "jdbc:sqlite:" + directory.resolve(FILE),
                 "warehouse",
-                LocalFiles.location(folder),
+                LocalFiles.location(directory),
                 "jdbc.schema-version",
                 "V1",
                 "jdbc.busy_timeout",
@@ -41,7 +41,7 @@ final class LocalCatalog {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw new FreshetException(
                             ErrorKind.UNAVAILABLE,
-                            "Cannot open the catalog " + folder.resolve(FILE) + ": " + reason(e)
+                            "Cannot open the catalog " + directory.resolve(FILE) + ": " + reason(e)
                                     + "; check that it is a SQLite file on a local disk and that this user can write "
                                     + "to it",
                             e);

@@ -36,10 +36,7 @@ import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.io.FileIO;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An Iceberg catalog whose pointers lie where a whole cluster agrees on them. A table may be changed through any server at a time.
- * Safe for use by many threads.
- */
+/** An Iceberg catalog whose pointers are consistent across the cluster, so any server may change a table concurrently. Thread-safe. */
 public final class QuorumCatalog extends BaseMetastoreCatalog implements SupportsNamespaces {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int SWAP_TRIES = 10;

@@ -119,8 +119,8 @@ final class QuorumTable extends BaseMetastoreTableOperations {
     }
 
     /**
-     * A change whose answer was lost is sent again, and is refused if it was taken and another one has followed. Iceberg deletes the files of
-     * a commit that is called failed.
+     * A change is retried if its response is lost. The retry is rejected if the change was applied and another one has followed it. This
+     * must not be reported as a failure, because Iceberg deletes the files of a failed commit.
      */
     private boolean isInHistory(String metadataLocation) {
         try {
@@ -133,7 +133,7 @@ final class QuorumTable extends BaseMetastoreTableOperations {
         }
     }
 
-    /** The files say which table they are, so that a lost catalog can be built from them. Those that are registered stay as they are. */
+    /** Stores the table's name in its metadata, so that a lost catalog can be rebuilt from the files. Registered files are not changed. */
     private TableMetadata named(TableMetadata metadata) {
         List<String> parts = new ArrayList<>(Arrays.asList(table.namespace().levels()));
         parts.add(table.name());

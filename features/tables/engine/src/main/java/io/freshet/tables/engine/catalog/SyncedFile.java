@@ -40,10 +40,10 @@ record SyncedFile(String location, Path path) implements OutputFile {
     }
 
     private PositionOutputStream open(OpenOption... options) {
-        Path folder = Objects.requireNonNull(path.toAbsolutePath().getParent());
+        Path directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
         try {
-            Files.createDirectories(folder);
-            return new Stream(FileChannel.open(path, options), folder);
+            Files.createDirectories(directory);
+            return new Stream(FileChannel.open(path, options), directory);
         } catch (FileAlreadyExistsException e) {
             throw new AlreadyExistsException(e, "File already exists: %s", path);
         } catch (IOException e) {
@@ -55,12 +55,12 @@ record SyncedFile(String location, Path path) implements OutputFile {
     private static final class Stream extends PositionOutputStream {
         private final FileChannel channel;
         private final OutputStream bytes;
-        private final Path folder;
+        private final Path directory;
         private long position;
 
-        Stream(FileChannel channel, Path folder) {
+        Stream(FileChannel channel, Path directory) {
             this.channel = channel;
-            this.folder = folder;
+            this.directory = directory;
             bytes = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
         }
 
@@ -99,9 +99,9 @@ record SyncedFile(String location, Path path) implements OutputFile {
         }
 
         private void syncName() throws IOException {
-            // Only there can folders be opened; elsewhere names are safe without.
+            // Only Unix-like systems can open directories. Elsewhere, file names are durable without this.
             if (File.separatorChar == '/') {
-                try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+                try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
                     names.force(true);
                 }
             }

@@ -37,7 +37,7 @@ public record TableName(List<String> parts) {
         return parse(namespace + "." + table);
     }
 
-    /** Where a topic goes if nobody says otherwise. Dots separate namespaces, so they become underscores. */
+    /** The default table name for a topic. Dots separate namespaces, so they become underscores. */
     public static TableName ofTopic(String topic) {
         return new TableName(List.of(DEFAULT_NAMESPACE, topic.replace('.', '_')));
     }
@@ -65,7 +65,7 @@ public record TableName(List<String> parts) {
         return Optional.of(new TableName(names));
     }
 
-    /** Names are also folders. */
+    /** Names are also used as directory names. */
     private static boolean isName(String part) {
         return !part.isEmpty() && part.codePoints().allMatch(c -> Character.isLetterOrDigit(c) || c == '_' || c == '-');
     }

@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tables and their catalog. In a local folder that is a SQLite file, which Iceberg's JDBC catalog and others read; several processes
- * may write at a time. Whoever opens it closes it.
+ * Tables and their catalog. In a local directory, the catalog is a SQLite file that Iceberg's JDBC catalog and other clients can read, and
+ * that several processes may write concurrently. The caller must close the warehouse.
  */
 public final class Warehouse implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Warehouse.class);
@@ -110,10 +110,10 @@ public final class Warehouse implements AutoCloseable {
     }
 
     /**
-     * The same warehouse for somebody who makes tables only while {@code areWanted}, as of the call. Who hears first that they are not, and
-     * then drops them, does not see them come again.
+     * Returns a view that creates tables only while {@code areWanted} is true, as of the call. A table that is dropped after the condition
+     * was observed to be false is therefore not re-created.
      */
-    public Warehouse makingTablesWhile(BooleanSupplier areWanted) {
+    public Warehouse creatingTablesWhile(BooleanSupplier areWanted) {
         return new Warehouse(this, areWanted, owner);
     }
 
@@ -166,35 +166,35 @@ public final class Warehouse implements AutoCloseable {
         }
     }
 
-    /** Opens the warehouse in {@code folder}, which is made if it is new. */
-    public static Warehouse create(Path folder) {
+    /** Opens the warehouse in {@code directory}, which is made if it is new. */
+    public static Warehouse create(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot create the directory " + folder + " (" + e
+                    "Cannot create the directory " + directory + " (" + e
                             + "); specify another directory with --warehouse",
                     e);
         }
-        return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
+        return connect(directory, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
     }
 
     /** Opens a warehouse that is there. */
-    public static Warehouse open(Path folder) {
-        if (!Files.isRegularFile(folder.resolve(LocalCatalog.FILE))) {
+    public static Warehouse open(Path directory) {
+        if (!Files.isRegularFile(directory.resolve(LocalCatalog.FILE))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "No warehouse found in " + folder.toAbsolutePath().normalize() + " (no " + LocalCatalog.FILE
+                    "No warehouse found in " + directory.toAbsolutePath().normalize() + " (no " + LocalCatalog.FILE
                             + "); specify the directory that the tables were published to");
         }
-        return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
+        return connect(directory, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
     }
 
     /** @param catalogs makes a catalog that is not initialized; tests put faults in */
     static Warehouse connect(Path given, Supplier<JdbcCatalog> catalogs) {
-        Path folder = given.toAbsolutePath().normalize();
-        return new Warehouse(folder.toString(), LocalCatalog.connect(folder, catalogs), null);
+        Path directory = given.toAbsolutePath().normalize();
+        return new Warehouse(directory.toString(), LocalCatalog.connect(directory, catalogs), null);
     }
 
     /** The table; MISSING if there is none. */
@@ -283,16 +283,17 @@ public final class Warehouse implements AutoCloseable {
         requireNotReserved(name);
         TableIdentifier stored = stored(name.identifier());
         boolean isNamespaceNew = createNamespace(stored.namespace());
-        Table made;
+        Table created;
         try {
-            made = creation.create(catalog, namespaces, stored, wanted, owner == null ? Map.of() : owner.properties());
+            created =
+                    creation.create(catalog, namespaces, stored, wanted, owner == null ? Map.of() : owner.properties());
         } catch (AlreadyExistsException e) {
             return openAndClaim(name);
         }
         try {
             requireWanted(name); // it may have been dropped, with its topic, since the first look
         } catch (FreshetException e) {
-            if (find(name).filter(found -> found.uuid().equals(made.uuid())).isPresent()) {
+            if (find(name).filter(found -> found.uuid().equals(created.uuid())).isPresent()) {
                 drop(name);
             }
             if (isNamespaceNew) {
@@ -300,7 +301,7 @@ public final class Warehouse implements AutoCloseable {
             }
             throw e;
         }
-        return access == null ? confined(stored, made) : open(name);
+        return access == null ? confined(stored, created) : open(name);
     }
 
     private Table openAndClaim(TableName name) {
@@ -342,7 +343,7 @@ public final class Warehouse implements AutoCloseable {
         }
     }
 
-    /** Deletes a table with all that is in its folder; false if there is none. */
+    /** Deletes a table and the contents of its directory. Returns false if the table does not exist. */
     public boolean drop(TableName name) {
         Optional<Table> table = find(name);
         if (table.isEmpty()) {
@@ -391,7 +392,7 @@ public final class Warehouse implements AutoCloseable {
         try {
             namespaces.dropNamespace(stored(name.identifier()).namespace());
         } catch (NamespaceNotEmptyException e) {
-            // It is somebody else's, too.
+            // The namespace is still in use.
         }
     }
 
@@ -405,7 +406,7 @@ public final class Warehouse implements AutoCloseable {
                 namespaces.createNamespace(namespace, Collections.emptyMap()); // Iceberg asks it for null
                 return true;
             } catch (AlreadyExistsException | UncheckedSQLException e) {
-                // Somebody may have been faster; the JDBC catalog says so by the database's own error.
+                // The JDBC catalog reports a concurrent creation with a database-specific error.
                 if (!namespaces.namespaceExists(namespace)) {
                     throw e;
                 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A warehouse in a local folder: the catalog of its tables, and their files. */
+/** A warehouse in a local directory: the catalog and the files of its tables. */
 @NullMarked
 package io.freshet.tables.engine.catalog;
 

@@ -19,7 +19,7 @@ public interface Arrangement {
         public void applyTo(Transaction transaction) {}
 
         @Override
-        public void requireApplicable(Schema schema, OtherNames names) {}
+        public void requireApplicable(Schema schema, ColumnAliases names) {}
 
         @Override
         public Set<String> timeColumns() {
@@ -34,7 +34,7 @@ public interface Arrangement {
     void applyTo(Transaction transaction);
 
     /** INVALID if {@link #applyTo} would fail for a table with these columns. */
-    void requireApplicable(Schema schema, OtherNames names);
+    void requireApplicable(Schema schema, ColumnAliases names);
 
     /** New columns that must hold times, also if values have them as text. */
     Set<String> timeColumns();

@@ -20,7 +20,7 @@ public final class ColumnLimits {
     /** @param depth 1 for the fields of the row, plus 1 for each struct, list or map around them */
     public static void requireDepth(int depth, String path) {
         if (depth > MAX_DEPTH) {
-            throw Unfit.field(
+            throw RecordErrors.field(
                     path,
                     "is nested more than " + MAX_DEPTH + " levels deep; keep one of its parents as JSON text with "
                             + DeclaredTypes.SETTING);
@@ -30,7 +30,7 @@ public final class ColumnLimits {
     /** @param count the columns that a type has so far */
     public static void requireColumns(int count) {
         if (count > MAX_COLUMNS) {
-            throw Unfit.because("The record's new fields would exceed the table's limit of " + MAX_COLUMNS
+            throw RecordErrors.because("The record's new fields would exceed the table's limit of " + MAX_COLUMNS
                     + " columns; keep objects with many keys as a map or as JSON text with " + DeclaredTypes.SETTING);
         }
     }
@@ -42,7 +42,7 @@ public final class ColumnLimits {
         /** Call it before allocating {@code values} values. */
         public void add(long values) {
             if (values < 0 || values > MAX_VALUES - count) {
-                throw Unfit.because("The data contains more than " + MAX_VALUES
+                throw RecordErrors.because("The data contains more than " + MAX_VALUES
                         + " values; split it into several records, or use the format raw or string");
             }
             count += values;

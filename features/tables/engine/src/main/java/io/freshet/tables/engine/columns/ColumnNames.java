@@ -46,13 +46,13 @@ public final class ColumnNames {
     }
 
     /** Notes a new column. */
-    void add(Place place) {
+    void add(ColumnPath place) {
         count++;
         paths.add(lower(place.fullName()));
         paths.add(lower(place.shortName()));
     }
 
-    Siblings in(Place struct, List<NestedField> columns) {
+    Siblings in(ColumnPath struct, List<NestedField> columns) {
         return new Siblings(struct, columns);
     }
 
@@ -76,11 +76,11 @@ public final class ColumnNames {
 
     /** The names in one struct. */
     final class Siblings {
-        private final Place struct;
+        private final ColumnPath struct;
         private final Set<String> taken = new HashSet<>();
         private final Map<String, Integer> suffixes = new HashMap<>();
 
-        private Siblings(Place struct, List<NestedField> columns) {
+        private Siblings(ColumnPath struct, List<NestedField> columns) {
             this.struct = struct;
             columns.forEach(column -> taken.add(common(column.name())));
             if (struct.depth() == 0) {
@@ -91,15 +91,15 @@ public final class ColumnNames {
         /** Frees the name of a column that is renamed. */
         void release(String column) {
             taken.remove(common(column));
-            paths.remove(lower(Unfit.path(struct.fullName(), column)));
-            paths.remove(lower(Unfit.path(struct.shortName(), column)));
+            paths.remove(lower(RecordErrors.path(struct.fullName(), column)));
+            paths.remove(lower(RecordErrors.path(struct.shortName(), column)));
         }
 
         /** Takes a name for the column of {@code field}. INVALID if the field's name cannot be stored. */
         String take(String field, Type type) {
-            String path = Unfit.path(struct.path(), field);
+            String path = RecordErrors.path(struct.path(), field);
             if (field.length() > ColumnLimits.MAX_NAME_LENGTH) {
-                throw Unfit.field(
+                throw RecordErrors.field(
                         path,
                         "has a name of more than " + ColumnLimits.MAX_NAME_LENGTH
                                 + " characters; keep its parent as a map or as JSON text with "
@@ -122,7 +122,7 @@ public final class ColumnNames {
         }
 
         /** The steps into lists and maps have fixed names, so the name above them has to give way. */
-        private boolean isFree(Place place, Type type) {
+        private boolean isFree(ColumnPath place, Type type) {
             if (paths.contains(lower(place.fullName())) || paths.contains(lower(place.shortName()))) {
                 return false;
             }

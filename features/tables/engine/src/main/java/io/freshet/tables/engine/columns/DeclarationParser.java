@@ -27,16 +27,17 @@ final class DeclarationParser {
     /** @param declare gets each path with its type */
     static void parse(String text, BiConsumer<String, DeclaredType> declare) {
         if (text.length() > MAX_LENGTH) {
-            throw Unfit.because("it has more than " + MAX_LENGTH + " characters");
+            throw RecordErrors.because("it has more than " + MAX_LENGTH + " characters");
         }
         for (String entry : split(unwrapped(text))) {
             int colon = entry.lastIndexOf(':');
             String path = colon < 0 ? "" : unquoted(entry.substring(0, colon).strip());
             if (path.isEmpty()) {
-                throw Unfit.because("'" + entry + "' is not of the form FIELD:TYPE, such as price:decimal(18,2)");
+                throw RecordErrors.because(
+                        "'" + entry + "' is not of the form FIELD:TYPE, such as price:decimal(18,2)");
             }
             if (path.equals(ColumnNames.KAFKA) || path.startsWith(ColumnNames.KAFKA + ".")) {
-                throw Unfit.because("the types in " + ColumnNames.KAFKA + " cannot be changed");
+                throw RecordErrors.because("the types in " + ColumnNames.KAFKA + " cannot be changed");
             }
             String type = unquoted(entry.substring(colon + 1).strip());
             declare.accept(path, type(type.replaceAll("\\s", "").toLowerCase(Locale.ROOT), 1));
@@ -79,7 +80,7 @@ final class DeclarationParser {
             }
         }
         if (depth != 0) {
-            throw Unfit.because("its brackets are not balanced");
+            throw RecordErrors.because("its brackets are not balanced");
         }
         parts.add(text.substring(start).strip());
         parts.removeIf(String::isEmpty);
@@ -88,7 +89,7 @@ final class DeclarationParser {
 
     private static DeclaredType type(String text, int depth) {
         if (depth > ColumnLimits.MAX_DEPTH) {
-            throw Unfit.because("a type is nested more than " + ColumnLimits.MAX_DEPTH + " levels deep");
+            throw RecordErrors.because("a type is nested more than " + ColumnLimits.MAX_DEPTH + " levels deep");
         }
         int open = text.indexOf('<');
         if (open >= 0 && text.endsWith(">")) {
@@ -108,7 +109,7 @@ final class DeclarationParser {
         }
         DeclaredType inner = type(parts.get(parts.size() - 1), depth + 1);
         if (!isList && !List.of("string", "int", "long", "uuid").contains(parts.get(0))) {
-            throw Unfit.because("the keys of '" + text + "' must have the type string, int, long or uuid");
+            throw RecordErrors.because("the keys of '" + text + "' must have the type string, int, long or uuid");
         }
         Type type = isList
                 ? Types.ListType.ofOptional(0, inner.type())
@@ -138,7 +139,7 @@ final class DeclarationParser {
         int precision = Integer.parseInt(decimal.group(1));
         int scale = decimal.group(2) == null ? 0 : Integer.parseInt(decimal.group(2));
         if (precision < 1 || precision > Widening.MAX_DECIMAL_DIGITS || scale > precision) {
-            throw Unfit.because("'" + text + "' needs a precision from 1 to " + Widening.MAX_DECIMAL_DIGITS
+            throw RecordErrors.because("'" + text + "' needs a precision from 1 to " + Widening.MAX_DECIMAL_DIGITS
                     + " and a scale that does not exceed it");
         }
         return Types.DecimalType.of(precision, scale);
@@ -154,11 +155,11 @@ final class DeclarationParser {
             case "ms", "millis" -> ChronoUnit.MILLIS;
             case "us", "micros" -> ChronoUnit.MICROS;
             case "ns", "nanos" -> ChronoUnit.NANOS;
-            default -> throw Unfit.because("'" + text + "' is not a unit; use days, s, ms, us or ns");
+            default -> throw RecordErrors.because("'" + text + "' is not a unit; use days, s, ms, us or ns");
         };
     }
 
     private static FreshetException unknown(String text) {
-        return Unfit.because("'" + text + "' is not a type" + HELP);
+        return RecordErrors.because("'" + text + "' is not a type" + HELP);
     }
 }

@@ -28,7 +28,7 @@ final class DeclaredFiller extends Filler {
     /** The declared type may hold more than the one that the decoder had in mind. */
     @Override
     @Nullable
-    Object fillInexact(Inexact value, ExactValues exact) {
+    Object fillInexact(InexactValue value, ExactValues exact) {
         if (type.typeId() == TypeID.STRING) {
             return fillPresent(value, exact);
         }
@@ -45,10 +45,10 @@ final class DeclaredFiller extends Filler {
         }
         Object parsed = value instanceof String text ? parse(text) : value;
         if (parsed == null) {
-            throw Unfit.field(
+            throw RecordErrors.field(
                     path,
                     "is a string that is not " + (type.typeId() == TypeID.BINARY ? "Base64" : "a valid " + type)
-                            + "; correct the producer, or " + Unfit.redeclare("string"));
+                            + "; correct the producer, or " + RecordErrors.redeclare("string"));
         }
         return column.fillPresent(parsed, exact);
     }

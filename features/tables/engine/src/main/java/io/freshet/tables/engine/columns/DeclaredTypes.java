@@ -53,7 +53,7 @@ public final class DeclaredTypes {
             at = at.below.computeIfAbsent(step, name -> new DeclaredTypes(""));
         }
         if (at.type != null || !at.below.isEmpty()) {
-            throw Unfit.because(
+            throw RecordErrors.because(
                     "'" + path + "' is declared twice, or together with a field that it contains or belongs to");
         }
         at.type = declared;
@@ -102,7 +102,7 @@ public final class DeclaredTypes {
      */
     public Map<String, Type> conflicts(Table table) {
         Map<Integer, Type> byId = new LinkedHashMap<>();
-        Columns columns = new Columns(table.schema().asStruct(), OtherNames.of(table));
+        Columns columns = new Columns(table.schema().asStruct(), ColumnAliases.of(table));
         List<NestedField> ofFields = columns.row().fields().stream()
                 .filter(column -> column.name().equals(ColumnNames.KEY) || !columns.isOwn(column))
                 .toList();
@@ -112,7 +112,7 @@ public final class DeclaredTypes {
         return conflicts;
     }
 
-    private void conflictsIn(Type parent, OtherNames names, Map<Integer, Type> conflicts) {
+    private void conflictsIn(Type parent, ColumnAliases names, Map<Integer, Type> conflicts) {
         if (!parent.isNestedType()) {
             return;
         }

@@ -37,7 +37,7 @@ public final class ExactValues {
     void nest(int from, String step) {
         pathCharacters += (long) step.length() * (size() - from);
         if (pathCharacters > FREE_PATH_CHARACTERS + (long) MAX_AVERAGE_PATH_LENGTH * size()) {
-            throw Unfit.because("The paths of the values for the column " + COLUMN + " have more than "
+            throw RecordErrors.because("The paths of the values for the column " + COLUMN + " have more than "
                     + MAX_AVERAGE_PATH_LENGTH + " characters on average; keep the object as JSON text with "
                     + DeclaredTypes.SETTING);
         }

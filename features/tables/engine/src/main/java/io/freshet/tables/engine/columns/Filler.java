@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Filler {
     /** @param declared for the field of {@code column} */
-    static Filler of(NestedField column, String path, DeclaredTypes declared, OtherNames names, ColumnRules rules) {
+    static Filler of(NestedField column, String path, DeclaredTypes declared, ColumnAliases names, ColumnRules rules) {
         Type type = column.type();
         DeclaredType own = declared.type();
         if (own != null && own.matches(type)) {
@@ -62,14 +62,14 @@ abstract class Filler {
      * @param exact gets what the column does not hold exactly
      */
     final @Nullable Object fill(@Nullable Object value, ExactValues exact) {
-        if (value instanceof Inexact inexact) {
+        if (value instanceof InexactValue inexact) {
             return fillInexact(inexact, exact);
         }
         return value == null ? null : fillPresent(value, exact);
     }
 
     @Nullable
-    Object fillInexact(Inexact value, ExactValues exact) {
+    Object fillInexact(InexactValue value, ExactValues exact) {
         Object filled = fill(value.nearest(), exact);
         exact.add(value.exact());
         return filled;
@@ -79,7 +79,7 @@ abstract class Filler {
 
     /** False if {@code value} needs a new column or a wider type. A quick check for each value; filling finds the mismatches. */
     final boolean hasColumns(@Nullable Object value) {
-        Object plain = value instanceof Inexact inexact ? inexact.nearest() : value;
+        Object plain = value instanceof InexactValue inexact ? inexact.nearest() : value;
         return plain == null || hasColumnsForPresent(plain);
     }
 
@@ -89,7 +89,7 @@ abstract class Filler {
 
     /** Adds what {@code value} needs beyond this column to {@code needs}. */
     final void addNeeds(@Nullable Object value, InferredType needs) {
-        Object plain = value instanceof Inexact inexact ? inexact.nearest() : value;
+        Object plain = value instanceof InexactValue inexact ? inexact.nearest() : value;
         if (plain != null) {
             addNeedsOfPresent(plain, needs);
         }
@@ -115,7 +115,7 @@ abstract class Filler {
         @Override
         Object fillPresent(Object value, ExactValues exact) {
             if (!(value instanceof List<?> list)) {
-                throw Unfit.mismatch(path, InferredType.nameOf(value), type);
+                throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
             }
             List<@Nullable Object> filled = new ArrayList<>(list.size());
             for (Object element : list) {
@@ -160,7 +160,7 @@ abstract class Filler {
         @Override
         Object fillPresent(Object value, ExactValues exact) {
             if (!(value instanceof Map<?, ?> map)) {
-                throw Unfit.mismatch(path, InferredType.nameOf(value), type);
+                throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
             }
             Map<Object, @Nullable Object> filled = new HashMap<>();
             map.forEach((key, one) -> {
@@ -168,9 +168,10 @@ abstract class Filler {
                 Object held = keys.fill(
                         key instanceof String name && !(map instanceof MapEntries) ? rules.nameOf(name) : key, exact);
                 if (held == null || exact.size() > before || filled.containsKey(held)) {
-                    throw Unfit.field(
+                    throw RecordErrors.field(
                             path,
-                            "has keys that a " + type + " cannot hold or distinguish; " + Unfit.redeclare("json"));
+                            "has keys that a " + type + " cannot hold or distinguish; "
+                                    + RecordErrors.redeclare("json"));
                 }
                 filled.put(held, values.fill(one, exact));
                 if (exact.size() > before) {

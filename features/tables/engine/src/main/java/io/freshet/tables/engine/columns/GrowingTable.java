@@ -55,7 +55,7 @@ public final class GrowingTable {
      * @param columns all columns, as {@link TypeMerge} has made them of those of {@link #schema}
      * @param names of these columns
      */
-    public void grow(StructType columns, OtherNames names) {
+    public void grow(StructType columns, ColumnAliases names) {
         if (isFrozen) {
             throw new Frozen();
         }
@@ -65,7 +65,7 @@ public final class GrowingTable {
         steps.add(step);
     }
 
-    /** Never committed: it only says which numbers columns and partitions get. */
+    /** Never committed. It only determines the IDs that columns and partitions will get. */
     private Transaction preview() {
         Transaction transaction = preview;
         if (transaction == null) {

@@ -78,7 +78,7 @@ final class InferredType {
             }
             return false;
         }
-        return !(value instanceof Inexact inexact) || needsColumn(inexact.nearest(), declared);
+        return !(value instanceof InexactValue inexact) || needsColumn(inexact.nearest(), declared);
     }
 
     InferredType field(String field) {
@@ -117,7 +117,7 @@ final class InferredType {
         DeclaredType own = declared.type();
         if (own != null) {
             setLeaf(own.type());
-        } else if (value instanceof Inexact inexact) {
+        } else if (value instanceof InexactValue inexact) {
             add(inexact.nearest());
         } else if (value instanceof Map<?, ?> object) {
             object.forEach((key, field) -> addField(key.toString(), field));
@@ -175,12 +175,13 @@ final class InferredType {
     }
 
     private FreshetException mixed() {
-        return Unfit.field(path(), "has values of different types; declare it as json in " + DeclaredTypes.SETTING);
+        return RecordErrors.field(
+                path(), "has values of different types; declare it as json in " + DeclaredTypes.SETTING);
     }
 
     private String path() {
         String above = parent == null ? "" : parent.path();
-        return name == null ? above : Unfit.path(above, name);
+        return name == null ? above : RecordErrors.path(above, name);
     }
 
     /** The type of a value, for a message. */

@@ -40,7 +40,7 @@ public final class JsonText {
         try (JsonGenerator json = JSON.createGenerator(text)) {
             write(json, value, names);
         } catch (IOException e) {
-            throw Unfit.because("The data cannot be written as JSON text: " + e.getMessage());
+            throw RecordErrors.because("The data cannot be written as JSON text: " + e.getMessage());
         }
         return text.toString();
     }
@@ -91,7 +91,7 @@ public final class JsonText {
         if (value instanceof LocalTime time) {
             return DateTimeFormatter.ISO_LOCAL_TIME.format(time);
         }
-        return value instanceof Inexact inexact ? inexact.exact() : value.toString();
+        return value instanceof InexactValue inexact ? inexact.exact() : value.toString();
     }
 
     private static String ofFloatingPoint(Number number) {

@@ -11,7 +11,7 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types.NestedField;
 
-/** The {@link OtherNames} of a rewritten table. An earlier release may have sent two fields to one column, which a rewrite separates. */
+/** The {@link ColumnAliases} of a rewritten table. An earlier release may have sent two fields to one column, which a rewrite separates. */
 public final class NameTransfer {
     private NameTransfer() {}
 
@@ -19,12 +19,12 @@ public final class NameTransfer {
      * @param after the columns of the rewritten {@code table}
      * @param right a new table of the same records, whose names take precedence
      */
-    public static OtherNames of(Table table, Schema after, Table right) {
+    public static ColumnAliases of(Table table, Schema after, Table right) {
         Map<Integer, Set<String>> names = new TreeMap<>();
         Map<Integer, String> fields = new TreeMap<>();
         int exactColumn = 0;
-        OtherNames oldNames = OtherNames.of(table);
-        OtherNames rightNames = OtherNames.of(right);
+        ColumnAliases oldNames = ColumnAliases.of(table);
+        ColumnAliases rightNames = ColumnAliases.of(right);
         Map<Integer, Integer> parents = TypeUtil.indexParents(after.asStruct());
         for (int id : TypeUtil.indexById(after.asStruct()).keySet()) {
             String path = after.findColumnName(id);
@@ -57,11 +57,11 @@ public final class NameTransfer {
                 names.put(id, ofColumn);
             }
         }
-        return new OtherNames(names, fields, exactColumn);
+        return new ColumnAliases(names, fields, exactColumn);
     }
 
-    /** What {@link OtherNames#of(Table)} reads. */
-    public static Map<String, String> properties(OtherNames names) {
+    /** What {@link ColumnAliases#of(Table)} reads. */
+    public static Map<String, String> properties(ColumnAliases names) {
         return names.properties();
     }
 }

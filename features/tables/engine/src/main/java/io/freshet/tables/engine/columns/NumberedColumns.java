@@ -62,7 +62,7 @@ public final class NumberedColumns {
     static Map<Integer, Match> match(
             List<NestedField> have,
             Predicate<NestedField> isCandidate,
-            OtherNames names,
+            ColumnAliases names,
             List<NestedField> wanted,
             Map<Integer, Source> sources,
             Predicate<NestedField> hasChosenType) {
@@ -167,7 +167,7 @@ public final class NumberedColumns {
     }
 
     /** {@code want} with the column for the message name, if the row also has columns of another message. */
-    static Wanted withTypeIfSeveral(Columns have, Wanted want) {
+    static RequiredColumns withTypeIfSeveral(Columns have, RequiredColumns want) {
         List<String> keys = want.columns().fields().stream()
                 .map(field -> want.sources().get(field.fieldId()))
                 .filter(Objects::nonNull)
@@ -182,7 +182,8 @@ public final class NumberedColumns {
             return want;
         }
         ValueSchema typed = withType(want.columns(), want.sources());
-        return new Wanted(Objects.requireNonNull(typed.type()).asStructType(), typed.sources(), want.isInferred());
+        return new RequiredColumns(
+                Objects.requireNonNull(typed.type()).asStructType(), typed.sources(), want.isInferred());
     }
 
     /** The schema of a message with the column for its name. */

@@ -7,7 +7,7 @@ import org.apache.iceberg.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field of a Protobuf message. Its number identifies it only within that message. Decoded values and {@link OtherNames} have it as a
+ * A field of a Protobuf message. Its number identifies it only within that message. Decoded values and {@link ColumnAliases} have it as a
  * key such as {@code shop/Order#2 customer:string}, and such a key keeps its column for ever.
  *
  * @param scope the package; may be empty

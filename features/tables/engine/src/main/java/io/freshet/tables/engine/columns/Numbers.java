@@ -10,7 +10,7 @@ import org.apache.iceberg.types.Types.DecimalType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts numbers to the types of columns. A result is the column's value, or an {@link Inexact} with the nearest one, which is
+ * Converts numbers to the types of columns. A result is the column's value, or an {@link InexactValue} with the nearest one, which is
  * null if the number is out of range. The work does not depend on the size of an exponent.
  */
 final class Numbers {
@@ -127,7 +127,7 @@ final class Numbers {
         return nearest.compareTo(exact) == 0 ? nearest : inexact(nearest, number);
     }
 
-    private static Inexact inexact(@Nullable Object nearest, Number number) {
-        return new Inexact(nearest, JsonText.ofScalar(number));
+    private static InexactValue inexact(@Nullable Object nearest, Number number) {
+        return new InexactValue(nearest, JsonText.ofScalar(number));
     }
 }

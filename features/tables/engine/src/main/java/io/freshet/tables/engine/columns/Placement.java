@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param conversion returns a new value and leaves its argument unchanged; null if none is needed
  */
 public record Placement(
-        ValueSchema schema, OtherNames names, @Nullable UnaryOperator<@Nullable Object> conversion) {
+        ValueSchema schema, ColumnAliases names, @Nullable UnaryOperator<@Nullable Object> conversion) {
     /** @param times the paths of fields that are partitioned by time */
     public static Placement of(ValueSchema schema, Columns columns, DeclaredTypes declared, Set<String> times) {
         return new PlacementPlanner(schema, columns, times).plan(declared);

@@ -25,7 +25,7 @@ final class PlacementPlanner {
     private final Columns columns;
     private final Set<String> times;
     private final Map<Integer, Source> sources;
-    private OtherNames names;
+    private ColumnAliases names;
     private boolean isFirstType = true;
     private @Nullable String typeField;
     private String recordName = "";
@@ -111,7 +111,7 @@ final class PlacementPlanner {
             if (column == null) {
                 fields.add(field, place, new PlacedType(field.type(), null));
             } else {
-                add(fields, field, place, column.type(), declared.at(place), Unfit.path(parent, place));
+                add(fields, field, place, column.type(), declared.at(place), RecordErrors.path(parent, place));
             }
         }
         return fields.plan();
@@ -119,7 +119,7 @@ final class PlacementPlanner {
 
     /** Whether the column has been created for a different field of another record type. */
     private boolean conflicts(NestedField column, NestedField field, DeclaredTypes declared, String parent) {
-        String path = Unfit.path(parent, field.name());
+        String path = RecordErrors.path(parent, field.name());
         return typeField != null && declared.type() == null && !times.contains(path) && !holds(column.type(), field);
     }
 
@@ -213,7 +213,7 @@ final class PlacementPlanner {
             return new PlacedType(field.type(), null);
         }
         String name = names.fieldOf(column);
-        PlacedType branch = plan(column.type(), field, declared.at(name), Unfit.path(path, name));
+        PlacedType branch = plan(column.type(), field, declared.at(name), RecordErrors.path(path, name));
         return new PlacedType(
                 StructType.of(NestedField.optional(0, name, branch.type())),
                 value -> Collections.singletonMap(name, branch.convert(value)));
@@ -232,7 +232,7 @@ final class PlacementPlanner {
             }
             return chosen.containsKey(kept.name())
                     ? branch.convert(chosen.get(kept.name()))
-                    : new Inexact(null, JsonText.of(value));
+                    : new InexactValue(null, JsonText.of(value));
         });
     }
 }

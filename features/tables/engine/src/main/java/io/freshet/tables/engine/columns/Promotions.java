@@ -43,7 +43,7 @@ public final class Promotions {
         return null;
     }
 
-    /** What a string column holds for a value of another type: a string or an {@link Inexact}. Null if the value is not a scalar. */
+    /** What a string column holds for a value of another type: a string or an {@link InexactValue}. Null if the value is not a scalar. */
     public static @Nullable Object asText(Object value) {
         if (value instanceof ByteBuffer bytes) {
             return text(bytes);
@@ -62,7 +62,7 @@ public final class Promotions {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes.duplicate()).toString();
         } catch (CharacterCodingException e) {
-            return new Inexact(null, JsonText.ofScalar(bytes));
+            return new InexactValue(null, JsonText.ofScalar(bytes));
         }
     }
 }

@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record types that a table has seen. {@link OtherNames} stores them under an ID that no column has: the names of the first type,
+ * The record types that a table has seen. {@link ColumnAliases} stores them under an ID that no column has: the names of the first type,
  * and, once there is a second type, an asterisk followed by the field that holds each row's type.
  */
-record RecordTypes(OtherNames names) {
+record RecordTypes(ColumnAliases names) {
     private static final int ID = 0;
     private static final String TYPE_FIELD = "_type";
     private static final String MARK = "*";
@@ -36,7 +36,7 @@ record RecordTypes(OtherNames names) {
 
     /** @param fields the top-level fields of the table and of the record, which the type's field must differ from */
     RecordTypes with(Source record, Set<String> fields) {
-        OtherNames all = names;
+        ColumnAliases all = names;
         if (isFirst(record)) {
             for (String name : namesOf(record).toList()) {
                 if (all.of(ID).size() < MAX_NAMES && !all.of(ID).contains(name)) {

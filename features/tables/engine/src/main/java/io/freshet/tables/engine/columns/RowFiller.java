@@ -15,7 +15,7 @@ public final class RowFiller {
     private final String keyName;
     private final StructFiller fields;
 
-    /** Null until a key tells its type. */
+    /** Null until the type is inferred from a key. */
     private final @Nullable Filler keys;
 
     private final @Nullable NestedField exactColumn;
@@ -26,7 +26,7 @@ public final class RowFiller {
         this.columns = columns;
         this.rules = rules;
         this.keyName = keyName;
-        OtherNames names = columns.names();
+        ColumnAliases names = columns.names();
         fields = new StructFiller(columns.row(), "", rules.declared(), names, rules, column -> !columns.isOwn(column));
         NestedField key = columns.row().field(keyName);
         keys = key == null ? null : Filler.of(key, keyName, rules.declared().at(keyName), names, rules);
@@ -34,7 +34,7 @@ public final class RowFiller {
     }
 
     /** The columns that a key without a schema still needs. */
-    public Optional<Wanted> needsOfKey(@Nullable Object key) {
+    public Optional<RequiredColumns> needsOfKey(@Nullable Object key) {
         if (keys == null ? !InferredType.needsColumn(key, rules.declared().at(keyName)) : keys.hasColumns(key)) {
             return Optional.empty();
         }
@@ -44,17 +44,17 @@ public final class RowFiller {
         } else {
             keys.addNeeds(key, needs.field(keyName));
         }
-        return Optional.of(new Wanted(needs.struct(), Map.of(), true));
+        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true));
     }
 
     /** The columns that the fields of a value without a schema still need. */
-    public Optional<Wanted> needsOfFields(@Nullable Object value) {
+    public Optional<RequiredColumns> needsOfFields(@Nullable Object value) {
         if (fields.hasColumns(value)) {
             return Optional.empty();
         }
         InferredType needs = new InferredType(rules.declared());
         fields.addNeeds(value, needs);
-        return Optional.of(new Wanted(needs.struct(), Map.of(), true));
+        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true));
     }
 
     /** A row with the key and the fields. INVALID if they do not fit. */
@@ -99,10 +99,10 @@ public final class RowFiller {
         String path = pathOf(key);
         for (Object other : exact.keySet()) {
             if (isWithin(other.toString(), path)) {
-                throw Unfit.field(
+                throw RecordErrors.field(
                         other.toString(),
                         "is part of the row's key, but its column cannot hold the value exactly; "
-                                + Unfit.redeclare("string"));
+                                + RecordErrors.redeclare("string"));
             }
         }
     }

@@ -28,7 +28,7 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
      * @param columns after it; new ones have numbers below 0
      * @param names of these columns
      */
-    public record Step(StructType columns, OtherNames names) {}
+    public record Step(StructType columns, ColumnAliases names) {}
 
     public SchemaChange {
         steps = List.copyOf(steps);
@@ -68,7 +68,7 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
     }
 
     private static void keepNames(Transaction transaction, Step step) {
-        if (step.names().equals(OtherNames.of(transaction.table()))) {
+        if (step.names().equals(ColumnAliases.of(transaction.table()))) {
             return;
         }
         Map<Integer, Integer> numbers = new HashMap<>();
@@ -104,7 +104,7 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
             NestedField before =
                     field.fieldId() < 0 ? null : from.asNestedType().field(field.fieldId());
             if (before != null) {
-                String name = Unfit.path(parent, before.name());
+                String name = RecordErrors.path(parent, before.name());
                 if (!before.name().equals(field.name())) {
                     update.renameColumn(name, field.name());
                 }
@@ -119,7 +119,7 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
             if (before == null) {
                 update.addColumn(parent.isEmpty() ? null : parent, field.name(), field.type());
             } else {
-                change(update, Unfit.path(parent, before.name()), before.type(), field.type());
+                change(update, RecordErrors.path(parent, before.name()), before.type(), field.type());
             }
         }
     }

@@ -47,13 +47,14 @@ final class SimpleFiller extends Filler {
     Object fillPresent(Object value, ExactValues exact) {
         Object held = convert(value);
         if (held == null) {
-            throw Unfit.mismatch(path, InferredType.nameOf(value), type);
+            throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
         }
-        if (held instanceof Inexact inexact) {
+        if (held instanceof InexactValue inexact) {
             if (!isDeclared && isOutgrownBy(value, inexact)) {
-                throw Unfit.field(
+                throw RecordErrors.field(
                         path,
-                        "has more digits than its column of type " + type + "; " + Unfit.redeclare("a wider type"));
+                        "has more digits than its column of type " + type + "; "
+                                + RecordErrors.redeclare("a wider type"));
             }
             exact.add(inexact.exact());
             return inexact.nearest();
@@ -62,7 +63,7 @@ final class SimpleFiller extends Filler {
     }
 
     /** Whether the column loses digits of a number that a wider column would hold. */
-    private boolean isOutgrownBy(Object value, Inexact held) {
+    private boolean isOutgrownBy(Object value, InexactValue held) {
         boolean isFloatingPoint =
                 (value instanceof Double || value instanceof Float) && Double.isFinite(((Number) value).doubleValue());
         if (type instanceof DecimalType decimal) {
@@ -102,17 +103,17 @@ final class SimpleFiller extends Filler {
         }
         Object whole = Numbers.toInteger(number, typeId == TypeID.LONG);
         if (whole == null) {
-            throw Unfit.field(
+            throw RecordErrors.field(
                     path,
                     "has a fraction, but its column has type " + type + "; "
-                            + Unfit.redeclare("double or decimal(P,S)"));
+                            + RecordErrors.redeclare("double or decimal(P,S)"));
         }
         return whole;
     }
 
     private byte[] fixed(ByteBuffer value) {
         if (value.remaining() != ((Types.FixedType) type).length()) {
-            throw Unfit.mismatch(path, Types.FixedType.ofLength(value.remaining()), type);
+            throw RecordErrors.mismatch(path, Types.FixedType.ofLength(value.remaining()), type);
         }
         byte[] bytes = new byte[value.remaining()];
         value.duplicate().get(bytes);
@@ -129,6 +130,7 @@ final class SimpleFiller extends Filler {
         } catch (IllegalArgumentException e) {
             // Reported like a shorter form.
         }
-        throw Unfit.field(path, "is not a valid UUID; correct the producer, or " + Unfit.redeclare("string"));
+        throw RecordErrors.field(
+                path, "is not a valid UUID; correct the producer, or " + RecordErrors.redeclare("string"));
     }
 }

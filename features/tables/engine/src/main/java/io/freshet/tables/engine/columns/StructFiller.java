@@ -28,7 +28,7 @@ final class StructFiller extends Filler {
             StructType type,
             String path,
             DeclaredTypes declared,
-            OtherNames names,
+            ColumnAliases names,
             ColumnRules rules,
             Predicate<NestedField> isOfField) {
         this.empty = GenericRecord.create(type);
@@ -41,7 +41,7 @@ final class StructFiller extends Filler {
             if (isOfField.test(column)) {
                 String field = names.fieldOf(column);
                 Slot slot = new Slot(
-                        i, field, Filler.of(column, Unfit.path(path, field), declared.at(field), names, rules));
+                        i, field, Filler.of(column, RecordErrors.path(path, field), declared.at(field), names, rules));
                 all.add(slot);
                 slots.putIfAbsent(field, slot);
             }
@@ -54,7 +54,7 @@ final class StructFiller extends Filler {
     @Override
     Record fillPresent(Object value, ExactValues exact) {
         if (!(value instanceof Map<?, ?> fields)) {
-            throw Unfit.mismatch(path, InferredType.nameOf(value), empty.struct());
+            throw RecordErrors.mismatch(path, InferredType.nameOf(value), empty.struct());
         }
         Record row = empty.copy();
         fields.forEach((key, field) -> {
@@ -63,7 +63,7 @@ final class StructFiller extends Filler {
             if (slot != null) {
                 row.set(slot.position(), slot.filler().fill(field, exact));
             } else if (field != null && !(rules.hasNumberedFields() && NumberedField.TYPE_KEY.equals(key))) {
-                keepWithoutColumn(field, Unfit.path(path, rules.nameOf(key.toString())), exact);
+                keepWithoutColumn(field, RecordErrors.path(path, rules.nameOf(key.toString())), exact);
             }
             if (exact.size() > before) {
                 exact.nest(before, ExactValues.field(slot == null ? rules.nameOf(key.toString()) : slot.field()));
@@ -72,12 +72,12 @@ final class StructFiller extends Filler {
         return row;
     }
 
-    /** Keeps a value that tells no type, such as an empty array, as text. */
+    /** Keeps a value as text if no type can be inferred from it, as with an empty array. */
     static void keepWithoutColumn(Object value, String path, ExactValues exact) {
         if (InferredType.hasType(value)) {
-            throw Unfit.field(path, "has no column");
+            throw RecordErrors.field(path, "has no column");
         }
-        exact.add(value instanceof Inexact inexact ? inexact.exact() : JsonText.of(value));
+        exact.add(value instanceof InexactValue inexact ? inexact.exact() : JsonText.of(value));
     }
 
     @Override

@@ -13,7 +13,7 @@ final class Text {
                 if (!Character.isHighSurrogate(c)
                         || i + 1 == text.length()
                         || !Character.isLowSurrogate(text.charAt(i + 1))) {
-                    throw Unfit.field(path, "contains an unpaired surrogate, which cannot be stored in a table");
+                    throw RecordErrors.field(path, "contains an unpaired surrogate, which cannot be stored in a table");
                 }
                 i++;
             }

@@ -58,7 +58,7 @@ final class TimeFiller extends Filler {
 
     @Override
     Object fillPresent(Object value, ExactValues exact) {
-        Moment moment = moment(value);
+        ParsedDateTime moment = moment(value);
         boolean isTimestamp = type.typeId() == TypeID.TIMESTAMP;
         int shift = isTimestamp ? moment.offsetSeconds() : 0;
         LocalDateTime held = range.clamp(moment.local(), shift)
@@ -76,58 +76,60 @@ final class TimeFiller extends Filler {
         return type.typeId() == TypeID.DATE ? held.toLocalDate() : held.toLocalTime();
     }
 
-    private Moment moment(Object value) {
+    private ParsedDateTime moment(Object value) {
         if (value instanceof OffsetDateTime time) {
-            return new Moment(time.toLocalDateTime(), time.getOffset().getTotalSeconds(), true);
+            return new ParsedDateTime(time.toLocalDateTime(), time.getOffset().getTotalSeconds(), true);
         }
         if (value instanceof String text) {
             return ofText(text);
         }
         if (value instanceof LocalDateTime time) {
-            return new Moment(time, 0, true);
+            return new ParsedDateTime(time, 0, true);
         }
         if (value instanceof LocalDate date && type.typeId() != TypeID.TIME) {
-            return new Moment(date.atStartOfDay(), 0, true);
+            return new ParsedDateTime(date.atStartOfDay(), 0, true);
         }
         if (value instanceof LocalTime time && type.typeId() == TypeID.TIME) {
-            return new Moment(time.atDate(EPOCH_DAY), 0, true);
+            return new ParsedDateTime(time.atDate(EPOCH_DAY), 0, true);
         }
         if (value instanceof Number number) {
             return ofNumber(number);
         }
-        throw Unfit.mismatch(path, InferredType.nameOf(value), type);
+        throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
     }
 
     /** Eight digits are a date, unless a unit is declared. */
-    private Moment ofText(String text) {
-        Moment moment = Moment.parse(type.typeId() == TypeID.TIME ? EPOCH_DAY + "T" + text.strip() : text);
+    private ParsedDateTime ofText(String text) {
+        ParsedDateTime moment =
+                ParsedDateTime.parse(type.typeId() == TypeID.TIME ? EPOCH_DAY + "T" + text.strip() : text);
         Number number = moment == null || unit != null ? Numbers.parse(text) : null;
         if (number != null) {
             return ofNumber(number);
         }
         if (moment == null) {
-            throw Unfit.field(
+            throw RecordErrors.field(
                     path,
-                    "is not a valid " + type + " in ISO 8601; correct the producer, or " + Unfit.redeclare("string"));
+                    "is not a valid " + type + " in ISO 8601; correct the producer, or "
+                            + RecordErrors.redeclare("string"));
         }
         return moment;
     }
 
-    private Moment ofNumber(Number number) {
+    private ParsedDateTime ofNumber(Number number) {
         BigDecimal count = Numbers.decimal(number);
         if (count == null) {
-            throw Unfit.mismatch(path, InferredType.nameOf(number), type);
+            throw RecordErrors.mismatch(path, InferredType.nameOf(number), type);
         }
         if (unit != null) {
-            return Moment.ofEpoch(count, unit);
+            return ParsedDateTime.ofEpoch(count, unit);
         }
         double ms = number.doubleValue();
         if (type.typeId() == TypeID.TIME || ms < MIN_PLAUSIBLE_MS || ms >= MAX_PLAUSIBLE_MS) {
-            throw Unfit.field(
+            throw RecordErrors.field(
                     path,
                     "is a number of unknown unit, but its column has type " + type + "; declare it as " + type
                             + "(s), (ms), (us), (ns) or (days) in " + DeclaredTypes.SETTING);
         }
-        return Moment.ofEpoch(count, ChronoUnit.MILLIS);
+        return ParsedDateTime.ofEpoch(count, ChronoUnit.MILLIS);
     }
 }

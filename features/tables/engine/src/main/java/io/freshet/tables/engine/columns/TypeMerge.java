@@ -49,12 +49,12 @@ public final class TypeMerge {
     }
 
     /** {@code have} with the columns for the fields of a value; INVALID if that is impossible. */
-    public Columns withFields(Columns have, Wanted want) {
+    public Columns withFields(Columns have, RequiredColumns want) {
         return new Pass(have, NumberedColumns.withTypeIfSeveral(have, want)).run(column -> !have.isOwn(column), false);
     }
 
     /** The same for the one column that holds a whole key or value, which keeps the wanted name. */
-    public Columns withOwnColumn(Columns have, Wanted want) {
+    public Columns withOwnColumn(Columns have, RequiredColumns want) {
         return new Pass(have, want).run(column -> !have.names().fields().containsKey(column.fieldId()), true);
     }
 
@@ -69,7 +69,7 @@ public final class TypeMerge {
                         || column.name().equalsIgnoreCase(ExactValues.COLUMN + ".value"));
         String name = isTaken
                 ? new ColumnNames(have.row(), rules)
-                        .in(Place.ofRow(DeclaredTypes.NONE), fields)
+                        .in(ColumnPath.ofRow(DeclaredTypes.NONE), fields)
                         .take(ExactValues.COLUMN, type)
                 : ExactValues.COLUMN;
         int id = nextId();
@@ -85,18 +85,18 @@ public final class TypeMerge {
     /** One merge. Its state is dropped if it fails. */
     private final class Pass {
         private final Columns before;
-        private final Wanted want;
-        private OtherNames names;
+        private final RequiredColumns want;
+        private ColumnAliases names;
         private @Nullable ColumnNames columnNames;
 
-        Pass(Columns before, Wanted want) {
+        Pass(Columns before, RequiredColumns want) {
             this.before = before;
             this.want = want;
             names = before.names();
         }
 
         Columns run(Predicate<NestedField> isCandidate, boolean keepsName) {
-            StructType row = new Struct(before.row(), Place.ofRow(rules.declared()), isCandidate, keepsName)
+            StructType row = new Struct(before.row(), ColumnPath.ofRow(rules.declared()), isCandidate, keepsName)
                     .merge(want.columns());
             return row.equals(before.row()) && names.equals(before.names()) ? before : new Columns(row, names);
         }
@@ -108,14 +108,14 @@ public final class TypeMerge {
             return columnNames;
         }
 
-        private StructType merge(StructType have, StructType wanted, Place place) {
+        private StructType merge(StructType have, StructType wanted, ColumnPath place) {
             return new Struct(have, place, column -> true, false).merge(wanted);
         }
 
         /** The merge of one struct. */
         private final class Struct {
             private final StructType have;
-            private final Place place;
+            private final ColumnPath place;
             private final Predicate<NestedField> isCandidate;
             private final boolean keepsName;
             private final List<NestedField> fields;
@@ -123,7 +123,7 @@ public final class TypeMerge {
             private final Map<String, Integer> byOtherName = new HashMap<>();
             private ColumnNames.@Nullable Siblings siblings;
 
-            Struct(StructType have, Place place, Predicate<NestedField> isCandidate, boolean keepsName) {
+            Struct(StructType have, ColumnPath place, Predicate<NestedField> isCandidate, boolean keepsName) {
                 this.have = have;
                 this.place = place;
                 this.isCandidate = isCandidate;
@@ -216,7 +216,7 @@ public final class TypeMerge {
             private void add(NestedField wanted) {
                 Type type = typeOfNew(wanted.type(), place.field(wanted.name(), wanted.name()));
                 String name = keepsName ? wanted.name() : siblings().take(wanted.name(), type);
-                Place own = place.field(wanted.name(), name);
+                ColumnPath own = place.field(wanted.name(), name);
                 int id = newColumn(own);
                 names = names.withField(id, name, wanted.name());
                 String key = source(wanted).name();
@@ -234,7 +234,7 @@ public final class TypeMerge {
             }
         }
 
-        private Type typeOfNew(Type wanted, Place place) {
+        private Type typeOfNew(Type wanted, ColumnPath place) {
             DeclaredType declared = place.declared().type();
             if (declared != null) {
                 return declared.type();
@@ -243,7 +243,7 @@ public final class TypeMerge {
             return needsTime(place) && !isTime ? Types.TimestampType.withZone() : wanted;
         }
 
-        private boolean needsTime(Place place) {
+        private boolean needsTime(ColumnPath place) {
             return times.contains(place.path()) || (rules.isLowercase() && times.contains(lowercasePath(place.path())));
         }
 
@@ -256,7 +256,7 @@ public final class TypeMerge {
         }
 
         /** Checks the limits, and returns the id. */
-        private int newColumn(Place place) {
+        private int newColumn(ColumnPath place) {
             ColumnLimits.requireDepth(place.depth(), place.path());
             columnNames().add(place);
             ColumnLimits.requireColumns(columnNames().count());
@@ -268,7 +268,7 @@ public final class TypeMerge {
         }
 
         /** The type with ids and column names of its own. */
-        private Type fresh(Type type, Place place) {
+        private Type fresh(Type type, ColumnPath place) {
             if (type.isStructType()) {
                 return merge(StructType.of(), type.asStructType(), place);
             }
@@ -284,13 +284,13 @@ public final class TypeMerge {
             return type;
         }
 
-        private NestedField freshInner(NestedField wanted, Place parent) {
-            Place place = parent.inner(wanted.name(), wanted.type());
+        private NestedField freshInner(NestedField wanted, ColumnPath parent) {
+            ColumnPath place = parent.inner(wanted.name(), wanted.type());
             return NestedField.optional(newColumn(place), wanted.name(), fresh(wanted.type(), place));
         }
 
         /** The column's own type object if nothing changes. */
-        private Type merge(NestedField column, Type wanted, Place place) {
+        private Type merge(NestedField column, Type wanted, ColumnPath place) {
             Type have = column.type();
             DeclaredType declared = place.declared().type();
             if ((have.isPrimitiveType() && have.equals(wanted)) || (declared != null && declared.matches(have))) {
@@ -315,20 +315,20 @@ public final class TypeMerge {
                 if (mode == Mode.REWRITE || both.equals(have)) {
                     wider = both;
                 } else if (mode == Mode.TRIAL) {
-                    throw Unfit.mismatch(place.path(), wanted, have, Unfit.redeclare(both.toString()));
+                    throw RecordErrors.mismatch(place.path(), wanted, have, RecordErrors.redeclare(both.toString()));
                 } else if (wider == null) {
-                    throw Unfit.mismatch(
+                    throw RecordErrors.mismatch(
                             place.path(), wanted, have, "run freshet table rewrite to change it to " + both);
                 }
             }
             if (wider == null) {
-                throw Unfit.mismatch(place.path(), wanted, have);
+                throw RecordErrors.mismatch(place.path(), wanted, have);
             }
             return wider.equals(have) ? have : wider;
         }
 
         /** An object is a map where the table has one. */
-        private Type mergeMap(Types.MapType have, Type wanted, Place place) {
+        private Type mergeMap(Types.MapType have, Type wanted, ColumnPath place) {
             NestedField value = have.fields().get(1);
             Type type = value.type();
             List<Type> all = wanted.isMapType()

@@ -7,10 +7,10 @@ import org.apache.iceberg.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a schema says of values.
+ * The value type that a schema defines.
  *
- * @param type of the columns that they need; null if they are always null
- * @param sources how fields of {@code type}, by their numbers there, are called in values; without one as the field itself
+ * @param type the required column type; null if the values are always null
+ * @param sources the names that the fields of {@code type} have in values, by field ID; the default is the field's own name
  */
 public record ValueSchema(@Nullable Type type, Map<Integer, Source> sources) {
     /** The key in {@code sources} of the full name and the aliases of an Avro record type. */

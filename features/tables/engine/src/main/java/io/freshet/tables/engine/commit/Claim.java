@@ -68,7 +68,7 @@ public record Claim(String id) {
         transaction.updateProperties().remove(ID).commit();
     }
 
-    /** Ends the work of whoever has it; files that are prepared are then nobody's. */
+    /** Revokes the claim from its current holder, which orphans any prepared files. */
     public static void drop(Table table) {
         table.refresh();
         dropBranch(table);

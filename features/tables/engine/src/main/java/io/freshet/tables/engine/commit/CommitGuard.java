@@ -10,19 +10,19 @@ import org.apache.iceberg.SnapshotAncestryValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a commit pass only if it follows the position that it was made for. Iceberg asks at each attempt, with the ancestors of the
- * very snapshot that the catalog then compares and swaps: between the answer and the commit nothing can come in between.
+ * Accepts a commit only if it follows the position that it was prepared for. Iceberg calls it on each attempt with the ancestors of the
+ * snapshot that the catalog then compares and swaps, so no change can occur between the check and the commit.
  */
 final class CommitGuard implements SnapshotAncestryValidator {
     /** Why a commit did not pass. */
-    enum Refusal {
+    enum Rejection {
         /** A publisher with a higher epoch, or one that took this epoch first, has the table. */
         FENCED,
         /** The table is somewhere else than it was. */
         MOVED,
-        /** An earlier attempt came through, although its answer was another one. */
+        /** An earlier attempt succeeded, although its response indicated otherwise. */
         LANDED,
-        /** Somebody has ended the work that it belongs to. */
+        /** The operation that the commit belongs to was canceled. */
         DROPPED,
         /** The offsets are as expected, but something else that the change depends on is not. */
         STALE
@@ -30,7 +30,7 @@ final class CommitGuard implements SnapshotAncestryValidator {
 
     private final TablePosition from;
     private final StreamHead to;
-    private @Nullable Refusal refusal;
+    private @Nullable Rejection rejection;
     private String reason = "";
     private BooleanSupplier isClaimHeld = () -> true;
     private BooleanSupplier isChangeValid = () -> true;
@@ -54,36 +54,36 @@ final class CommitGuard implements SnapshotAncestryValidator {
     public boolean validate(Iterable<Snapshot> ancestors) {
         return follows(ancestors)
                 && (isChangeValid.getAsBoolean()
-                        || refuse(Refusal.STALE, "the table has changed since the commit was prepared"));
+                        || reject(Rejection.STALE, "the table has changed since the commit was prepared"));
     }
 
     private boolean follows(Iterable<Snapshot> ancestors) {
-        refusal = null;
+        rejection = null;
         Optional<StreamHead> found = StreamHead.newest(ancestors);
         if (isIn(ancestors)) {
-            return refuse(Refusal.LANDED, "the commit " + to.commitId() + " is already in the table");
+            return reject(Rejection.LANDED, "the commit " + to.commitId() + " is already in the table");
         }
         if (!isClaimHeld.getAsBoolean()) {
-            return refuse(
-                    Refusal.DROPPED,
+            return reject(
+                    Rejection.DROPPED,
                     "This backfill was aborted or superseded by another backfill. The table is " + "unchanged");
         }
         if (found.isPresent()) {
             StreamHead head = found.get();
             boolean isTaken = head.epoch() == to.epoch() && !head.writer().equals(to.writer());
             if (head.epoch() > to.epoch() || isTaken) {
-                return refuse(Refusal.FENCED, "another publisher has epoch " + head.epoch());
+                return reject(Rejection.FENCED, "another publisher has epoch " + head.epoch());
             }
             String expected = from.head().map(StreamHead::commitId).orElse("none");
             return head.commitId().equals(expected)
-                    || refuse(Refusal.MOVED, "the latest commit is " + head.commitId() + ", not " + expected);
+                    || reject(Rejection.MOVED, "the latest commit is " + head.commitId() + ", not " + expected);
         }
-        // No ancestor tells. What was concluded from elsewhere holds for the very snapshot that was looked at, and no
-        // other.
+        // No ancestor records a position. A position from another source is valid only for the snapshot that it was
+        // determined for.
         Iterator<Snapshot> newest = ancestors.iterator();
         Long parent = newest.hasNext() ? (Long) newest.next().snapshotId() : null;
         return Objects.equals(parent, from.snapshotId())
-                || refuse(Refusal.MOVED, "the current snapshot is " + parent + ", not " + from.snapshotId());
+                || reject(Rejection.MOVED, "the current snapshot is " + parent + ", not " + from.snapshotId());
     }
 
     private boolean isIn(Iterable<Snapshot> ancestors) {
@@ -95,16 +95,16 @@ final class CommitGuard implements SnapshotAncestryValidator {
         return false;
     }
 
-    private boolean refuse(Refusal kind, String why) {
-        refusal = kind;
+    private boolean reject(Rejection kind, String why) {
+        rejection = kind;
         reason = why;
         return false;
     }
 
     /** Of the last attempt; null if it passed. */
     @Nullable
-    Refusal refusal() {
-        return refusal;
+    Rejection rejection() {
+        return rejection;
     }
 
     @Override

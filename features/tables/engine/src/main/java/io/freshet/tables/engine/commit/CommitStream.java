@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commits of publishers to one table, each of which follows the one before, whoever makes it. The table is the only memory:
- * a commit is a snapshot with its rows and the offsets after them.
+ * The sequence of commits to one table, across all publishers. The table holds the only state: each commit is a snapshot with its rows and
+ * their end offsets.
  */
 public final class CommitStream {
     private static final Logger LOG = LoggerFactory.getLogger(CommitStream.class);
@@ -148,12 +148,12 @@ public final class CommitStream {
     }
 
     /**
-     * Commits {@code file} and the offsets after it, if the table is still at {@code from}.
+     * Commits {@code file} and its end offsets if the table is still at {@code from}.
      *
      * @param file null if all new offsets are gaps
-     * @return the position after it; empty if the table has moved and {@code file} is not in it. Errors: FENCED if another
-     *     publisher has taken over; MISSING if the table was dropped; UNAVAILABLE if it is not in the table as far as can be read now; INDETERMINATE if the table
-     *     cannot be read. After the last two {@link #read} tells, and {@code file} must not be deleted.
+     * @return the new position; empty if the table has moved and does not contain {@code file}. Fails with FENCED if another publisher has
+     *     taken over, MISSING if the table was dropped, UNAVAILABLE if the commit is not currently visible in the table, and INDETERMINATE
+     *     if the table cannot be read. After the last two, {@link #read} determines the outcome, and {@code file} must not be deleted.
      */
     public Optional<TablePosition> commit(TablePosition from, StreamHead to, @Nullable DataFile file) {
         return commit(from, to, TableChange.adding(file == null ? List.of() : List.of(file)));
@@ -210,10 +210,10 @@ public final class CommitStream {
 
     private Attempt rejected(
             CommitGuard guard, StreamHead to, ValidationException e, TableMetadata before, Predicate<Table> isValid) {
-        if (guard.refusal() == null || guard.refusal() == CommitGuard.Refusal.LANDED) {
+        if (guard.rejection() == null || guard.rejection() == CommitGuard.Rejection.LANDED) {
             return resolve(to, e, before, isValid);
         }
-        if (guard.refusal() == CommitGuard.Refusal.FENCED) {
+        if (guard.rejection() == CommitGuard.Rejection.FENCED) {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "Another publisher has taken over the table " + table.name() + " (" + guard.errorMessage()
@@ -221,10 +221,10 @@ public final class CommitStream {
                             + "). No data was lost; run only one publisher per table",
                     e);
         }
-        if (guard.refusal() == CommitGuard.Refusal.DROPPED) {
+        if (guard.rejection() == CommitGuard.Rejection.DROPPED) {
             throw new FreshetException(ErrorKind.INVALID, guard.errorMessage(), e);
         }
-        if (guard.refusal() == CommitGuard.Refusal.STALE) {
+        if (guard.rejection() == CommitGuard.Rejection.STALE) {
             return Attempt.STALE;
         }
         LOG.info("The table {} was modified concurrently: {}", table.name(), guard.errorMessage());
@@ -261,7 +261,7 @@ public final class CommitStream {
         return false;
     }
 
-    /** An error does not say whether the commit is in the table. Reading does. */
+    /** Reads the table, because a commit that returned an error may still have been applied. */
     private Attempt resolve(StreamHead to, RuntimeException error, TableMetadata before, Predicate<Table> isValid) {
         try {
             table.refresh();

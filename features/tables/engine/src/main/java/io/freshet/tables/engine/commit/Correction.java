@@ -15,12 +15,12 @@ import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a commit changes among offsets that were published before. Its snapshot says so, for what older ones have counted is no longer
- * true there.
+ * A commit's changes to previously published offsets. Its snapshot records them, because they invalidate the counts of older snapshots for
+ * those offsets.
  *
  * @param ranges by partition
- * @param readAt the snapshot that the replaced files were read at; null if none are
- * @param claim that must still be held; it goes with the commit
+ * @param readAt the snapshot at which the replaced files were read; null if none are replaced
+ * @param claim must still be held, and is released by the commit
  * @param replacesAll whether the commit removes all earlier data files and delete files
  */
 public record Correction(
@@ -68,7 +68,7 @@ public record Correction(
         return false;
     }
 
-    /** Whether the commit is in the table, whatever its answer was. */
+    /** Whether the table contains the commit, regardless of the response to it. */
     public static boolean isIn(Table table, String commitId) {
         for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
             if (StreamHead.isOf(snapshot, commitId)) {

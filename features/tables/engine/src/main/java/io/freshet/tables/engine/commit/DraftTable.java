@@ -25,7 +25,7 @@ import org.apache.iceberg.io.OutputFile;
 public final class DraftTable implements TableOperations {
     /** Properties that describe the real table's commits and catalog. A draft deletes by keys, which needs no index. */
     static final Set<String> NOT_COPIED =
-            Set.of(RightOfWay.PROPERTY, SavedHead.PROPERTY, ForeignChange.PROPERTY, Claim.ID, DeleteMode.PROPERTY);
+            Set.of(CommitPriority.PROPERTY, SavedHead.PROPERTY, ForeignChange.PROPERTY, Claim.ID, DeleteMode.PROPERTY);
 
     private final TableOperations real;
     private final String prefix;

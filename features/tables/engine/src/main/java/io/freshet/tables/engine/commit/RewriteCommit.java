@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
-import io.freshet.tables.engine.columns.OtherNames;
+import io.freshet.tables.engine.columns.ColumnAliases;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -77,7 +77,7 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         changed.removeIf(name -> Objects.equals(
                 planned.properties().get(name), draft.properties().get(name)));
         changed.removeAll(DraftTable.NOT_COPIED);
-        changed.addAll(OtherNames.PROPERTIES);
+        changed.addAll(ColumnAliases.PROPERTIES);
         changed.forEach(name -> Rewrites.set(next, name, draft.properties().get(name)));
         Rewrites.record(next, base, commitId, changed);
         return next.build();

@@ -15,16 +15,16 @@ import org.apache.iceberg.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a snapshot says about the topic: how far the table is, and who wrote that. It is in the snapshot's summary, so rows and
- * offsets cannot differ.
+ * The topic position that a snapshot records, and the publisher that wrote it. It is stored in the snapshot's summary, so rows and offsets
+ * cannot diverge.
  *
- * @param topicId a topic that was deleted and created anew has another one
- * @param epoch of the publisher; a higher one fences the lower ones
- * @param writer tells two publishers apart that took the same epoch
- * @param commitId is new for each attempt
+ * @param topicId changes if the topic is deleted and re-created
+ * @param epoch the publisher's epoch, which fences lower ones
+ * @param writer distinguishes publishers that took the same epoch
+ * @param commitId unique for each attempt
  * @param partitions progress by partition
- * @param deadLetters where the file with this commit's dead letters is, if it has some
- * @param withdrawn where the file is that names the dead letters which this commit takes back, if it does
+ * @param deadLetters the location of the file with this commit's dead letters, if any
+ * @param withdrawn the location of the file that lists the dead letters that this commit withdraws, if any
  */
 public record StreamHead(
         String topic,
@@ -90,7 +90,7 @@ public record StreamHead(
         return letters;
     }
 
-    /** What {@code snapshot} says; empty if no publisher has written it. */
+    /** Returns empty if {@code snapshot} was not written by a publisher. */
     public static Optional<StreamHead> of(Snapshot snapshot) {
         return of(snapshot.snapshotId(), snapshot.summary());
     }

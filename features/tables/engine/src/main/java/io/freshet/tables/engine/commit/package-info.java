@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a table is written exactly once: each snapshot says how far it is, and a commit is refused unless it follows the one before. */
+/** Exactly-once writes to a table: each snapshot records its offsets, and a commit is rejected unless it follows the previous one. */
 @NullMarked
 package io.freshet.tables.engine.commit;
 

@@ -33,8 +33,8 @@ public final class CpuGovernor {
     private final Machine machine;
     private final Clock clock;
     private final double shareCpus;
-    private final Allowance share;
-    private final Allowance spare;
+    private final CpuTokenBucket share;
+    private final CpuTokenBucket spare;
     private double spareCpus = Double.POSITIVE_INFINITY;
     private long sampledNanos;
     private long usedSinceSampleNanos;
@@ -49,8 +49,8 @@ public final class CpuGovernor {
         this.clock = clock;
         shareCpus = machine.cpus() * percent / 100.0;
         sampledNanos = clock.nanoTime();
-        share = new Allowance(sampledNanos);
-        spare = new Allowance(sampledNanos);
+        share = new CpuTokenBucket(sampledNanos);
+        spare = new CpuTokenBucket(sampledNanos);
     }
 
     /** Runs work for a table that is behind, on the calling thread. It may use the whole share. */
@@ -97,7 +97,7 @@ public final class CpuGovernor {
     final class Job implements Turns.Pacer, AutoCloseable {
         private final long beganNanos = clock.nanoTime();
         private final long beganCpuNanos = machine.threadNanos();
-        private final Allowance own = new Allowance(beganNanos);
+        private final CpuTokenBucket own = new CpuTokenBucket(beganNanos);
         private final Turns.@Nullable Pacer outer;
         private final double pace;
         private long giveWayNanos;

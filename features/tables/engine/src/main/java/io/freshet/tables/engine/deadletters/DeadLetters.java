@@ -35,18 +35,18 @@ import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letters of one table, each of them once. Two tables cannot be written in one commit, so only the main one decides: its
- * commit names a file of letters that is on the disk, and says how many there are in all. {@link #settle} then brings the table of
- * letters to that state. Whoever publishes next does it again, in case it did not happen. Used by one thread.
+ * Writes each dead letter of a table exactly once. A commit cannot span two tables, so the main table is authoritative: its commit
+ * references a durable file of dead letters and records their total count. {@link #settle} then brings the dead-letter table to that state.
+ * The next publisher also calls it, in case it did not complete. Not thread-safe.
  */
 public final class DeadLetters {
     private static final int MAX_ATTEMPTS = 50;
 
-    private final LetterTable tables;
+    private final DeadLetterTable tables;
     private @Nullable Table table;
     private String settled = "";
 
-    public DeadLetters(LetterTable tables) {
+    public DeadLetters(DeadLetterTable tables) {
         this.tables = tables;
     }
 
@@ -66,15 +66,15 @@ public final class DeadLetters {
 
     private Table openOrCreate() {
         return find().orElseGet(() -> {
-            Table made = tables.openOrCreate();
-            table = made;
-            return made;
+            Table created = tables.openOrCreate();
+            table = created;
+            return created;
         });
     }
 
     /** A file for the letters of a commit. */
-    public LetterFile newFile(String commitId) {
-        return new LetterFile(openOrCreate(), commitId);
+    public DeadLetterFile newFile(String commitId) {
+        return new DeadLetterFile(openOrCreate(), commitId);
     }
 
     /** A commit names one file of letters. Returns that file for the files of several writers, which it replaces. */
@@ -82,7 +82,7 @@ public final class DeadLetters {
         if (locations.size() <= 1) {
             return locations.stream().findFirst();
         }
-        LetterFile merged = newFile(commitId);
+        DeadLetterFile merged = newFile(commitId);
         try {
             locations.forEach(location -> merged.copy(openOrCreate().io().newInputFile(location)));
         } catch (RuntimeException e) {
@@ -131,7 +131,7 @@ public final class DeadLetters {
             } else if (hasMoved(main, head)) {
                 return;
             } else if (isWithin(found, wanted)) {
-                // Without a file the letters were taken away by somebody, with their table.
+                // A missing file means that the dead letters were deleted together with their table.
                 isDone = (head.deadLetters().isEmpty() && head.withdrawn().isEmpty())
                         || follow(stream, letters, position, head, commitId + "-" + attempts);
             } else {
@@ -143,7 +143,7 @@ public final class DeadLetters {
         settled = head.commitId();
     }
 
-    /** To be asked after the letters are read: if they change later, our commit to them is refused. */
+    /** Call this after reading the dead letters. If they change later, the commit to their table is rejected. */
     private static boolean hasMoved(CommitStream main, StreamHead head) {
         return main.peek()
                 .filter(newest -> !newest.commitId().equals(head.commitId()))
@@ -218,15 +218,14 @@ public final class DeadLetters {
 
     /** A file that names letters which a commit takes back; returns where it is. */
     public String withdraw(String commitId, Set<RowPlace> places) {
-        return WithdrawnLetters.write(openOrCreate(), commitId, places);
+        return WithdrawnDeadLetters.write(openOrCreate(), commitId, places);
     }
 
-    /** Takes letters back and adds new ones, as {@code head} says. */
+    /** Withdraws and adds dead letters according to {@code head}. */
     private static boolean follow(
             CommitStream stream, Table letters, TablePosition position, StreamHead head, String filesId) {
-        // Of the commit that counted them, so that it does not matter who does it, and how often it is tried. Anew if
-        // it was taken back since:
-        // the main table was rolled back, and then forward again.
+        // Reuse the ID of the commit that counted them, so that this is idempotent across writers and retries. A new ID
+        // is needed if that commit has been undone since, because the main table was rolled back and then forward.
         String commitId = stream.contains(head.commitId()) ? filesId : head.commitId();
         StreamHead to = next(position, head, commitId);
         List<DataFile> added = new ArrayList<>();
@@ -238,7 +237,7 @@ public final class DeadLetters {
         if (head.withdrawn().isEmpty() || position.snapshotId() == null) {
             return stream.commit(position, to, TableChange.adding(added)).isPresent();
         }
-        Set<RowPlace> gone = WithdrawnLetters.read(letters, head.withdrawn().get());
+        Set<RowPlace> gone = WithdrawnDeadLetters.read(letters, head.withdrawn().get());
         RowRemoval removal = new RowRemoval(letters, filesId);
         removal.run(0, Long.MAX_VALUE, gone::contains, (place, digest) -> {});
         added.addAll(removal.kept());
@@ -253,7 +252,7 @@ public final class DeadLetters {
 
     /** Iceberg deletes a file when the snapshot that removed it expires, even if a later one has added it again. */
     private static DataFile copy(Table letters, String location, String fileId) {
-        LetterFile copy = new LetterFile(letters, fileId);
+        DeadLetterFile copy = new DeadLetterFile(letters, fileId);
         copy.copy(letters.io().newInputFile(location));
         return file(letters, copy.finish());
     }

@@ -2,7 +2,7 @@
 package io.freshet.tables.engine.formats;
 
 import io.freshet.schemas.formats.avro.AvroInput;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
 import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.columns.ValueSchema.Declaration;
@@ -198,7 +198,7 @@ final class AvroColumns {
 
     /** Under V1, the column of such a union has the type of its only other branch. */
     private static Node withoutColumn(Node record) {
-        Inexact value = new Inexact(null, JsonText.of(Map.of(record.name(), Map.of())));
+        InexactValue value = new InexactValue(null, JsonText.of(Map.of(record.name(), Map.of())));
         return new Node(null, constant(record, value));
     }
 

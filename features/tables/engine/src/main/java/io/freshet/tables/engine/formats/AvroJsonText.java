@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.freshet.schemas.formats.avro.AvroInput;
 import io.freshet.tables.engine.columns.JsonText;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.formats.AvroColumns.Reader;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -37,14 +37,14 @@ final class AvroJsonText {
         try (JsonGenerator json = JSON.createGenerator(text)) {
             copy(schema, input, json);
         } catch (IOException e) {
-            throw Unfit.because("The data cannot be written as JSON text: " + e.getMessage());
+            throw RecordErrors.because("The data cannot be written as JSON text: " + e.getMessage());
         }
         return text.toString();
     }
 
     private void copy(Schema schema, AvroInput input, JsonGenerator json) throws IOException {
         if (json.getOutputContext().getNestingDepth() > MAX_DEPTH) {
-            throw Unfit.because(
+            throw RecordErrors.because(
                     "The data contains a recursive value that is nested more than " + MAX_DEPTH + " levels deep");
         }
         switch (schema.getType()) {

@@ -35,7 +35,7 @@ final class AvroSchemaReader implements SchemaReader {
             AvroInput input = new AvroInput(bytes, ColumnLimits.MAX_VALUES);
             Object value = root.reader().read(input);
             input.requireEnd();
-            return Decoded.withSchema(value, values);
+            return DecodedValue.withSchema(value, values);
         };
         if (!hasId || parsed.getType() != Schema.Type.BYTES) {
             return decoder;

@@ -2,8 +2,8 @@
 package io.freshet.tables.engine.formats;
 
 import io.freshet.schemas.formats.avro.AvroInput;
-import io.freshet.tables.engine.columns.Inexact;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.InexactValue;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.formats.AvroColumns.Node;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -135,7 +135,7 @@ final class AvroSimpleTypes {
         return new Node(isText ? Types.StringType.get() : Types.TimeType.get(), input -> {
             long count = input.readLong();
             if (count < 0 || count >= perDay) {
-                return new Inexact(null, Long.toString(count));
+                return new InexactValue(null, Long.toString(count));
             }
             LocalTime time = LocalTime.MIDNIGHT.plus(count, unit);
             return isText ? DateTimeFormatter.ISO_LOCAL_TIME.format(time) : time;
@@ -204,8 +204,8 @@ final class AvroSimpleTypes {
 
     static Object bounded(BigDecimal number) {
         if (number.unscaledValue().bitLength() > MAX_DECIMAL_BYTES * Byte.SIZE) {
-            throw Unfit.because("The data contains a decimal of more than " + MAX_DECIMAL_BYTES + " bytes");
+            throw RecordErrors.because("The data contains a decimal of more than " + MAX_DECIMAL_BYTES + " bytes");
         }
-        return Math.abs((long) number.scale()) > MAX_SCALE ? new Inexact(null, number.toString()) : number;
+        return Math.abs((long) number.scale()) > MAX_SCALE ? new InexactValue(null, number.toString()) : number;
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -48,17 +48,17 @@ final class ConnectJsonDecoder implements Decoder {
             this.schema = schema;
         }
 
-        Decoded decode(@Nullable Object payload) {
+        DecodedValue decode(@Nullable Object payload) {
             if (payload == null) {
                 // Older versions of Connect write tombstones in this form.
-                return new Decoded(null, null, true, Change.DELETE);
+                return new DecodedValue(null, null, true, Change.DELETE);
             }
-            return schema == null ? Decoded.withoutSchema(payload) : schema.decode(payload);
+            return schema == null ? DecodedValue.withoutSchema(payload) : schema.decode(payload);
         }
     }
 
     @Override
-    public Decoded decode(byte[] bytes) {
+    public DecodedValue decode(byte[] bytes) {
         Known first = schemaAtStart(bytes);
         if (first != null) {
             int start = BEFORE_SCHEMA.length + first.text.length + BEFORE_PAYLOAD.length;
@@ -93,13 +93,13 @@ final class ConnectJsonDecoder implements Decoder {
                 && Arrays.equals(bytes, position, position + part.length, part, 0, part.length);
     }
 
-    private Decoded decodeWhole(byte[] bytes) {
+    private DecodedValue decodeWhole(byte[] bytes) {
         Object value = json.read(bytes);
         if (!(value instanceof Map<?, ?> fields)
                 || fields.size() != 2
                 || !fields.containsKey("schema")
                 || !fields.containsKey("payload")) {
-            return Decoded.withoutSchema(value);
+            return DecodedValue.withoutSchema(value);
         }
         byte[] text = schemaText(bytes);
         Known found = known.stream()
@@ -142,7 +142,7 @@ final class ConnectJsonDecoder implements Decoder {
                     : Arrays.copyOfRange(
                             bytes, start, (int) parser.currentTokenLocation().getByteOffset() + 1);
         } catch (IOException e) {
-            throw Unfit.because("The data is not valid JSON: the field schema cannot be parsed");
+            throw RecordErrors.because("The data is not valid JSON: the field schema cannot be parsed");
         }
     }
 }

@@ -4,7 +4,7 @@ package io.freshet.tables.engine.formats;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.freshet.schemas.formats.json.JsonShape;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -22,7 +22,7 @@ final class ConnectJsonSchema {
     static JsonSchemaColumn column(JsonShape shape, JsonSchemaColumn plain) {
         String name = keyword(shape, "title").asText();
         JsonSchemaColumn physical = physical(keyword(shape, "connect.type").asText(), plain);
-        // Depending on decimal.format, a decimal is a number or Base64, whatever its schema says.
+        // Depending on decimal.format, a decimal is a number or Base64, regardless of its schema.
         JsonSchemaColumn stored = name.equals(ConnectTypes.DECIMAL) ? bytes() : physical;
         Type type = stored.type();
         if (type == null) {
@@ -57,7 +57,7 @@ final class ConnectJsonSchema {
             try {
                 return ByteBuffer.wrap(Base64.getDecoder().decode(text));
             } catch (IllegalArgumentException e) {
-                return new Inexact(null, text);
+                return new InexactValue(null, text);
             }
         });
     }

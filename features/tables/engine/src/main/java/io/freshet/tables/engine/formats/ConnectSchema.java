@@ -3,9 +3,9 @@ package io.freshet.tables.engine.formats;
 
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnLimits;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.ValueSchema;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -38,8 +38,8 @@ final class ConnectSchema {
     }
 
     /** INVALID if the payload does not match. */
-    Decoded decode(Object payload) {
-        return Decoded.withSchema(root.read(payload), columns);
+    DecodedValue decode(Object payload) {
+        return DecodedValue.withSchema(root.read(payload), columns);
     }
 
     /** @param name of the type in the schema */
@@ -49,7 +49,7 @@ final class ConnectSchema {
             try {
                 return value == null ? null : reader.apply(value);
             } catch (ClassCastException | IllegalArgumentException | ArithmeticException e) {
-                throw Unfit.because(
+                throw RecordErrors.because(
                         "The data does not match its schema: " + describe(path) + " is not a valid " + name);
             }
         }
@@ -60,7 +60,8 @@ final class ConnectSchema {
     }
 
     private static FreshetException invalid(String path, String problem) {
-        return Unfit.because("The embedded schema is not a valid Connect schema: " + describe(path) + " " + problem);
+        return RecordErrors.because(
+                "The embedded schema is not a valid Connect schema: " + describe(path) + " " + problem);
     }
 
     private int nextId() {
@@ -198,7 +199,7 @@ final class ConnectSchema {
     }
 
     /** For a part of the payload that has no column. */
-    private static Inexact asText(Object value) {
-        return new Inexact(null, JsonText.of(value));
+    private static InexactValue asText(Object value) {
+        return new InexactValue(null, JsonText.of(value));
     }
 }

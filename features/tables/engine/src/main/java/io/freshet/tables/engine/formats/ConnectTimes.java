@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.formats;
 
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.formats.ConnectTypes.Logical;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -97,12 +97,12 @@ final class ConnectTimes {
 
     private static Object date(long days) {
         if (days == NEGATIVE_INFINITE_DAY) {
-            return new Inexact(EARLIEST.toLocalDate(), NEGATIVE_INFINITY);
+            return new InexactValue(EARLIEST.toLocalDate(), NEGATIVE_INFINITY);
         }
         if (INFINITE_DAYS.contains(days)) {
-            return new Inexact(LATEST.toLocalDate(), INFINITY);
+            return new InexactValue(LATEST.toLocalDate(), INFINITY);
         }
-        return days == (int) days ? LocalDate.ofEpochDay(days) : new Inexact(null, Long.toString(days));
+        return days == (int) days ? LocalDate.ofEpochDay(days) : new InexactValue(null, Long.toString(days));
     }
 
     /** Text, because Spark cannot read a table with a time column. It also holds PostgreSQL's 24:00:00 and MySQL's -838:59:59. */
@@ -126,10 +126,10 @@ final class ConnectTimes {
 
     private static Object timestamp(long count, ChronoUnit unit, Function<LocalDateTime, Object> ofUtc) {
         if (count == INFINITE_COUNT || count == Long.MAX_VALUE) {
-            return new Inexact(ofUtc.apply(LATEST), INFINITY);
+            return new InexactValue(ofUtc.apply(LATEST), INFINITY);
         }
         if (count == NEGATIVE_INFINITE_COUNT || count == Long.MIN_VALUE) {
-            return new Inexact(ofUtc.apply(EARLIEST), NEGATIVE_INFINITY);
+            return new InexactValue(ofUtc.apply(EARLIEST), NEGATIVE_INFINITY);
         }
         return ofUtc.apply(LocalDateTime.ofInstant(Instant.EPOCH.plus(count, unit), ZoneOffset.UTC));
     }
@@ -139,12 +139,12 @@ final class ConnectTimes {
         return new Logical(type, value -> {
             String text = (String) value;
             if (text.equalsIgnoreCase(INFINITY) || text.equalsIgnoreCase(NEGATIVE_INFINITY)) {
-                return new Inexact(ofLimit.apply(text.startsWith("-") ? EARLIEST : LATEST), text);
+                return new InexactValue(ofLimit.apply(text.startsWith("-") ? EARLIEST : LATEST), text);
             }
             try {
                 return parser.apply(text);
             } catch (DateTimeException e) {
-                return new Inexact(null, text);
+                return new InexactValue(null, text);
             }
         });
     }

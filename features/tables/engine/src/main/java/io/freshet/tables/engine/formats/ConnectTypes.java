@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.formats;
 
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ final class ConnectTypes {
 
     /** A column type, and the conversion of physical values to it. */
     record Logical(Type type, Function<Object, @Nullable Object> conversion) {
-        /** Returns an {@link Inexact} for a value that the type does not have, such as an infinite date. */
+        /** Returns an {@link InexactValue} for a value that the type does not have, such as an infinite date. */
         @Nullable
         Object convert(Object physicalValue) {
             return conversion.apply(physicalValue);
@@ -111,9 +111,9 @@ final class ConnectTypes {
         try {
             // Java also accepts shorter forms, which would be read back as a different text.
             UUID id = UUID.fromString(text);
-            return id.toString().equalsIgnoreCase(text) ? id : new Inexact(null, text);
+            return id.toString().equalsIgnoreCase(text) ? id : new InexactValue(null, text);
         } catch (IllegalArgumentException e) {
-            return new Inexact(null, text);
+            return new InexactValue(null, text);
         }
     }
 }

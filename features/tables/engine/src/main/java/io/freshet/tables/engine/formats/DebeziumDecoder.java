@@ -7,7 +7,7 @@ import static io.freshet.tables.engine.formats.DebeziumColumns.SOURCE_TIME;
 import static io.freshet.tables.engine.formats.DebeziumColumns.UNCHANGED;
 
 import io.freshet.schemas.formats.RegisteredSchema;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.ValueSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,29 +59,29 @@ final class DebeziumDecoder implements Decoder {
     }
 
     @Override
-    public Decoded decode(byte[] bytes) {
+    public DecodedValue decode(byte[] bytes) {
         return decode(bytes, new RecordHeaders());
     }
 
     @Override
-    public Decoded decode(byte[] bytes, Headers headers) {
-        Decoded decoded = inner.decode(bytes, headers);
+    public DecodedValue decode(byte[] bytes, Headers headers) {
+        DecodedValue decoded = inner.decode(bytes, headers);
         if (decoded.value() == null) {
             return withoutRow(Change.Kind.DELETE);
         }
         DebeziumFields event =
                 new DebeziumFields(decoded.value() instanceof Map<?, ?> fields ? fields : Map.of(), decoded.schema());
         if (!(event.get("op") instanceof String operation)) {
-            throw Unfit.because("The value is not a Debezium change event: the field op is missing; "
+            throw RecordErrors.because("The value is not a Debezium change event: the field op is missing; "
                     + "if the connector uses ExtractNewRecordState, set table.envelope to debezium-unwrapped");
         }
         if (!OPERATIONS.contains(operation)) {
-            throw Unfit.because("The change event has the unknown operation '" + operation + "'");
+            throw RecordErrors.because("The change event has the unknown operation '" + operation + "'");
         }
         if (!isUpsert) {
             return history(event, operation, decoded.isOpen(), headers);
         }
-        Decoded row = change(event, operation, decoded.isOpen(), headers);
+        DecodedValue row = change(event, operation, decoded.isOpen(), headers);
         DebeziumSource source = new DebeziumSource(event.struct("source"));
         return row.from(source.table(), source.position());
     }
@@ -93,11 +93,11 @@ final class DebeziumDecoder implements Decoder {
                 .toList();
     }
 
-    private static Decoded withoutRow(Change.Kind kind) {
-        return new Decoded(null, null, true, new Change(kind, null, Set.of()));
+    private static DecodedValue withoutRow(Change.Kind kind) {
+        return new DecodedValue(null, null, true, new Change(kind, null, Set.of()));
     }
 
-    private Decoded change(DebeziumFields event, String operation, boolean isOpen, Headers headers) {
+    private DecodedValue change(DebeziumFields event, String operation, boolean isOpen, Headers headers) {
         if (operation.equals("t") || operation.equals("m")) {
             return withoutRow(operation.equals("t") ? Change.Kind.TRUNCATE : Change.Kind.NONE);
         }
@@ -105,11 +105,12 @@ final class DebeziumDecoder implements Decoder {
         if (operation.equals("d")) {
             return before == null
                     ? withoutRow(Change.Kind.DELETE)
-                    : new Decoded(before, rowSchema(event), isOpen, new Change(Change.Kind.DELETE, before, Set.of()));
+                    : new DecodedValue(
+                            before, rowSchema(event), isOpen, new Change(Change.Kind.DELETE, before, Set.of()));
         }
         Map<?, ?> after = row(event.get("after"));
         if (after == null) {
-            throw Unfit.because("The change event does not contain the row after the change"
+            throw RecordErrors.because("The change event does not contain the row after the change"
                     + (event.get("updateDescription") == null && event.get("patch") == null
                             ? ""
                             : "; set the MongoDB connector's capture.mode to change_streams_update_full"));
@@ -143,11 +144,11 @@ final class DebeziumDecoder implements Decoder {
                         event.sources());
     }
 
-    private Decoded history(DebeziumFields event, String operation, boolean isOpen, Headers headers) {
+    private DecodedValue history(DebeziumFields event, String operation, boolean isOpen, Headers headers) {
         Map<?, ?> row = row(event.get(operation.equals("d") ? "before" : "after"));
         boolean isWhole = keepsEvent || operation.equals("m");
         if (row == null && !keepsEvent && Set.of("c", "r", "u").contains(operation)) {
-            throw Unfit.because("The change event does not contain the row after the change");
+            throw RecordErrors.because("The change event does not contain the row after the change");
         }
         DebeziumFields fields = new DebeziumFields(row == null ? Map.of() : row, rowSchema(event));
         Map<String, @Nullable Object> values = keepsEvent
@@ -165,7 +166,7 @@ final class DebeziumDecoder implements Decoder {
             values.put(EVENT, rest.isEmpty() ? null : rest);
         }
         ValueSchema schema = event.schema();
-        return new Decoded(
+        return new DecodedValue(
                 values,
                 schema != null ? ofEvents.apply(schema) : keepsEvent ? OF_SCHEMALESS : null,
                 isOpen,

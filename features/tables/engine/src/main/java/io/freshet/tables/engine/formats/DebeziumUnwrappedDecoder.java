@@ -36,13 +36,13 @@ final class DebeziumUnwrappedDecoder implements Decoder {
     }
 
     @Override
-    public Decoded decode(byte[] bytes) {
+    public DecodedValue decode(byte[] bytes) {
         return decode(bytes, new RecordHeaders());
     }
 
     @Override
-    public Decoded decode(byte[] bytes, Headers headers) {
-        Decoded decoded = inner.decode(bytes, headers);
+    public DecodedValue decode(byte[] bytes, Headers headers) {
+        DecodedValue decoded = inner.decode(bytes, headers);
         if (!(decoded.value() instanceof Map<?, ?> values)) {
             return decoded;
         }
@@ -50,14 +50,14 @@ final class DebeziumUnwrappedDecoder implements Decoder {
         DebeziumFields row = new DebeziumFields(values, schema);
         Object operation = operation(row, headers);
         if (!isUpsert) {
-            return new Decoded(
+            return new DecodedValue(
                     columns.values(row, DebeziumUpdates.unchanged(values, operation, headers)),
                     schema == null ? null : ofRows.apply(schema),
                     decoded.isOpen(),
                     Change.WRITE);
         }
-        Decoded change = "d".equals(operation) || "true".equalsIgnoreCase(String.valueOf(row.get("__deleted")))
-                ? new Decoded(values, schema, decoded.isOpen(), Change.DELETE)
+        DecodedValue change = "d".equals(operation) || "true".equalsIgnoreCase(String.valueOf(row.get("__deleted")))
+                ? new DecodedValue(values, schema, decoded.isOpen(), Change.DELETE)
                 : updates.write(row, decoded.isOpen(), operation, null, headers);
         return change.from("", Change.NO_POSITION);
     }

@@ -2,7 +2,7 @@
 package io.freshet.tables.engine.formats;
 
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -46,14 +46,14 @@ final class DebeziumUpdates {
     }
 
     /** An insert or update for an upsert table. INVALID if it needs the old key and that cannot be read. */
-    Decoded write(
+    DecodedValue write(
             DebeziumFields row, boolean isOpen, @Nullable Object operation, @Nullable Object before, Headers headers) {
         Set<String> unchanged = unchanged(row.values(), operation, headers);
         Header oldKey = unchanged.isEmpty() ? null : headers.lastHeader(OLD_KEY);
         Change change = oldKey == null || oldKey.value() == null
                 ? new Change(Change.Kind.WRITE, before, unchanged)
                 : new Change(Change.Kind.WRITE, oldKey(oldKey.value(), row), unchanged, true, Change.NO_POSITION, null);
-        return new Decoded(DebeziumPlaceholders.without(row.values(), unchanged), row.schema(), isOpen, change);
+        return new DecodedValue(DebeziumPlaceholders.without(row.values(), unchanged), row.schema(), isOpen, change);
     }
 
     private Map<String, @Nullable Object> oldKey(byte[] header, DebeziumFields row) {
@@ -71,7 +71,7 @@ final class DebeziumUpdates {
     }
 
     private static FreshetException unreadable() {
-        return Unfit.because(
+        return RecordErrors.because(
                 "The event changes the key and omits unchanged values, but its header " + OLD_KEY
                         + " does not contain the old key as JSON; use Connect's default header.converter, or REPLICA IDENTITY FULL");
     }

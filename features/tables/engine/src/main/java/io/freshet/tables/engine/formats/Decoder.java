@@ -9,11 +9,11 @@ import org.apache.kafka.common.header.Headers;
 
 /** Reads one format. Used by one thread. */
 public interface Decoder {
-    /** INVALID if {@code bytes} are something else; UNAVAILABLE if that cannot be told now. */
-    Decoded decode(byte[] bytes);
+    /** Fails with INVALID if {@code bytes} have another format, and with UNAVAILABLE if that cannot currently be determined. */
+    DecodedValue decode(byte[] bytes);
 
     /** The same for a key or value of a record whose headers may contain its schema ID. */
-    default Decoded decode(byte[] bytes, Headers headers) {
+    default DecodedValue decode(byte[] bytes, Headers headers) {
         return decode(bytes);
     }
 

@@ -4,8 +4,8 @@ package io.freshet.tables.engine.formats;
 import com.google.protobuf.Descriptors.Descriptor;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.protobuf.ProtobufMessages;
-import io.freshet.tables.engine.columns.OtherNames;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.ColumnAliases;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.ValueSchema;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ record FirstMessageCheck(SchemaReader reader, Table table) implements SchemaRead
     }
 
     private RegisteredSchema checked(RegisteredSchema schema) {
-        Map<Integer, Set<String>> keys = OtherNames.of(table).byColumn();
+        Map<Integer, Set<String>> keys = ColumnAliases.of(table).byColumn();
         Set<String> known = new HashSet<>();
         table.schema().columns().stream()
                 .flatMap(column -> keys.getOrDefault(column.fieldId(), Set.of()).stream())
@@ -53,7 +53,7 @@ record FirstMessageCheck(SchemaReader reader, Table table) implements SchemaRead
                 .findFirst()
                 .orElse(null);
         if (used != null && used.getIndex() > 0) {
-            throw Unfit.because("The table has rows of the message " + used.getName()
+            throw RecordErrors.because("The table has rows of the message " + used.getName()
                     + ", but with table.schema.subject, values are decoded as the first message, which is "
                     + messages.get(0).getName() + "; register a version that declares " + used.getName() + " first");
         }

@@ -11,7 +11,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnLimits;
 import io.freshet.tables.engine.columns.JsonNumber;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,23 +29,23 @@ final class JsonDecoder implements Decoder {
             .build();
 
     @Override
-    public Decoded decode(byte[] bytes) {
-        return Decoded.withoutSchema(read(bytes));
+    public DecodedValue decode(byte[] bytes) {
+        return DecodedValue.withoutSchema(read(bytes));
     }
 
     @Nullable
     Object read(byte[] bytes) {
         try (JsonParser parser = json.createParser(bytes)) {
             if (parser.nextToken() == null) {
-                throw Unfit.because("The data is empty, which is not valid JSON");
+                throw RecordErrors.because("The data is empty, which is not valid JSON");
             }
             Object value = value(parser, new ColumnLimits.Counter());
             if (parser.nextToken() != null) {
-                throw Unfit.because("The data has trailing content after the JSON value");
+                throw RecordErrors.because("The data has trailing content after the JSON value");
             }
             return value;
         } catch (StreamConstraintsException e) {
-            throw Unfit.because("The data exceeds a limit for JSON: "
+            throw RecordErrors.because("The data exceeds a limit for JSON: "
                     + e.getOriginalMessage().replaceFirst(", from `[^`]*`", "") + "; use the format raw or string");
         } catch (IOException e) {
             // Without the text around it, which may be long or secret.
@@ -107,7 +107,7 @@ final class JsonDecoder implements Decoder {
             int before = fields.size();
             fields.put(name, value);
             if (fields.size() == before) {
-                throw Unfit.because("The data contains the field " + name + " twice");
+                throw RecordErrors.because("The data contains the field " + name + " twice");
             }
         }
         return fields;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.formats;
 
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
-import io.freshet.tables.engine.columns.Moment;
+import io.freshet.tables.engine.columns.ParsedDateTime;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
@@ -52,7 +52,7 @@ record JsonSchemaColumn(@Nullable Type type, @Nullable Function<Object, @Nullabl
         try {
             return usualSpelling.apply(text);
         } catch (DateTimeException e) {
-            return Moment.parse(text) == null ? new Inexact(null, text) : text;
+            return ParsedDateTime.parse(text) == null ? new InexactValue(null, text) : text;
         }
     }
 

@@ -7,7 +7,7 @@ import io.freshet.schemas.formats.json.JsonShape;
 import io.freshet.schemas.formats.json.JsonShape.Kind;
 import io.freshet.schemas.formats.json.JsonShape.Part;
 import io.freshet.schemas.formats.json.JsonShapes;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
 import io.freshet.tables.engine.columns.ValueSchema.Declaration;
 import io.freshet.tables.engine.columns.ValueSchema.Source;
@@ -114,8 +114,8 @@ final class JsonSchemaColumns {
                         column.type(), value -> hasType(value, type) ? column.convert(value) : withoutColumn(value));
     }
 
-    private static Inexact withoutColumn(Object value) {
-        return new Inexact(null, JsonText.of(value));
+    private static InexactValue withoutColumn(Object value) {
+        return new InexactValue(null, JsonText.of(value));
     }
 
     private JsonSchemaColumn column(JsonShape shape, String type, boolean isPartial) {
@@ -154,7 +154,7 @@ final class JsonSchemaColumns {
         return JsonSchemaColumn.struct(columns, name -> declare(name, typeNames.getOrDefault(name, "")));
     }
 
-    /** A branch for arrays or objects whose parts are open is JSON text, which also tells an empty one from null. */
+    /** A branch for arrays or objects whose parts are open is JSON text, which also distinguishes an empty one from null. */
     private JsonSchemaColumn union(JsonShape shape, List<String> types, boolean isPartial) {
         Map<String, JsonSchemaColumn> branches = new LinkedHashMap<>();
         List<NestedField> fields = new ArrayList<>();

@@ -26,7 +26,7 @@ final class JsonSchemaReader implements SchemaReader {
         JsonSchemaColumn root = root(schema, mapping, sources);
         ValueSchema values = new ValueSchema(root.type(), sources);
         JsonDecoder json = new JsonDecoder();
-        return bytes -> new Decoded(root.convert(json.read(bytes)), values, true, Change.WRITE);
+        return bytes -> new DecodedValue(root.convert(json.read(bytes)), values, true, Change.WRITE);
     }
 
     @Override

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.formats;
 
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.Columns;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.columns.OtherNames;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.RowFiller;
-import io.freshet.tables.engine.columns.Unfit;
 import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowChange;
@@ -75,7 +75,7 @@ final class KeyedRecords {
      *
      * @param current the layout of the table, without pending columns
      */
-    boolean addOwnColumns(RowLayout current, List<Converted> converted) {
+    boolean addOwnColumns(RowLayout current, List<ConvertedRecord> converted) {
         use(current);
         Columns columns = keys.needsText() && mayAddText() ? RowKeys.withText(current.columns()) : current.columns();
         if (keepsPositions
@@ -159,11 +159,11 @@ final class KeyedRecords {
     }
 
     /** INVALID if the record does not fit. */
-    Converted convert(
+    ConvertedRecord convert(
             RowLayout current,
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
-            @Nullable Decoded key,
-            @Nullable Decoded value) {
+            @Nullable DecodedValue key,
+            @Nullable DecodedValue value) {
         if (current != layout) {
             requireSameColumns(current, record);
         }
@@ -171,16 +171,16 @@ final class KeyedRecords {
         Change change = value == null ? Change.DELETE : value.change();
         Origin origin = new Origin(record.partition(), record.offset(), record.timestamp(), change.position());
         Object fields = value == null ? null : value.value();
-        Converted converted = switch (change.kind()) {
-            case NONE -> new Converted(record, null, null, "");
-            case TRUNCATE -> new Converted(record, null, new RowChange.Truncate(origin), "");
-            case DELETE -> new Converted(record, null, delete(record, origin, key, fields), "");
+        ConvertedRecord converted = switch (change.kind()) {
+            case NONE -> new ConvertedRecord(record, null, null, "");
+            case TRUNCATE -> new ConvertedRecord(record, null, new RowChange.Truncate(origin), "");
+            case DELETE -> new ConvertedRecord(record, null, delete(record, origin, key, fields), "");
             case WRITE -> {
                 Record row = layout.row(record, key == null ? null : key.value(), fields);
                 RowChange write = write(record, origin, row, fields, change);
                 keys.stamp(row);
                 Origin.stamp(row, origin.position());
-                yield new Converted(record, row, write, "");
+                yield new ConvertedRecord(record, row, write, "");
             }
         };
         if (change.kind() == Change.Kind.TRUNCATE) {
@@ -194,7 +194,7 @@ final class KeyedRecords {
     private @Nullable RowChange delete(
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
             Origin origin,
-            @Nullable Decoded key,
+            @Nullable DecodedValue key,
             @Nullable Object fields) {
         if (!keys.exists() && (key != null || fields != null)) {
             requireEmpty(String.join(", ", keys.names()), record);
@@ -285,7 +285,7 @@ final class KeyedRecords {
     }
 
     /** The key columns of the value, taken from the record's key: its fields of the same names, or the key itself if there is one column. */
-    private @Nullable Object fieldsOfKey(@Nullable Decoded key) {
+    private @Nullable Object fieldsOfKey(@Nullable DecodedValue key) {
         if (key == null || !keys.exists() || !layout.value().hasColumns()) {
             return null;
         }
@@ -301,7 +301,7 @@ final class KeyedRecords {
         return fields;
     }
 
-    private @Nullable Object partOfKey(Decoded key, String name) {
+    private @Nullable Object partOfKey(DecodedValue key, String name) {
         if (!(key.value() instanceof Map)) {
             return keys.names().size() == 1 ? key.value() : null;
         }
@@ -313,7 +313,7 @@ final class KeyedRecords {
                 .orElse(null);
     }
 
-    private static @Nullable Object fieldAt(Decoded key, List<String> path) {
+    private static @Nullable Object fieldAt(DecodedValue key, List<String> path) {
         ValueSchema schema = key.schema();
         Type type = schema == null ? null : schema.type();
         Object value = key.value();
@@ -330,7 +330,7 @@ final class KeyedRecords {
 
     @SuppressWarnings("unchecked") // the maps were created here
     private void put(Map<String, Object> fields, List<NestedField> path, Object value) {
-        OtherNames names = layout.columns().names();
+        ColumnAliases names = layout.columns().names();
         Map<String, Object> parent = fields;
         for (NestedField struct : path.subList(0, path.size() - 1)) {
             parent = (Map<String, Object>)
@@ -343,7 +343,7 @@ final class KeyedRecords {
         requireExact(row);
         List<Object> key = keys.keyOf(row);
         if (key == null) {
-            throw Unfit.because(
+            throw RecordErrors.because(
                     "The record does not identify a row: " + String.join(", ", keys.names()) + " must not be null");
         }
         return key;

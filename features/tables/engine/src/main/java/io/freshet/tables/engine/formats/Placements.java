@@ -24,7 +24,7 @@ final class Placements {
     }
 
     @SuppressWarnings("ReferenceEquality") // schemas are compared by identity, which is cheap
-    Decoded place(Decoded value, RowLayout layout) {
+    DecodedValue place(DecodedValue value, RowLayout layout) {
         ValueSchema schema = value.schema();
         if (schema == null) {
             return value;
@@ -48,11 +48,11 @@ final class Placements {
         }
         UnaryOperator<@Nullable Object> conversion = placement.conversion();
         Object placed = conversion == null ? value.value() : conversion.apply(value.value());
-        return new Decoded(placed, placement.schema(), value.isOpen(), value.change());
+        return new DecodedValue(placed, placement.schema(), value.isOpen(), value.change());
     }
 
     /** The layout that also knows the record type of a value, which {@link #place} has returned for the same layout. */
-    RowLayout withRecordType(Decoded placed, RowLayout layout) {
+    RowLayout withRecordType(DecodedValue placed, RowLayout layout) {
         Columns columns = layout != plannedFor || withNewTypes.isEmpty() ? null : withNewTypes.get(placed.schema());
         return columns == null ? layout : layout.with(columns);
     }

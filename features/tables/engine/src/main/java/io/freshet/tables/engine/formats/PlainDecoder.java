@@ -18,7 +18,7 @@ final class PlainDecoder implements Decoder {
     }
 
     @Override
-    public Decoded decode(byte[] bytes) {
-        return Decoded.withSchema(format.convert(bytes), schema);
+    public DecodedValue decode(byte[] bytes) {
+        return DecodedValue.withSchema(format.convert(bytes), schema);
     }
 }

@@ -10,7 +10,7 @@ import io.freshet.schemas.formats.protobuf.ProtobufOptions;
 import io.freshet.schemas.formats.protobuf.ProtobufText;
 import io.freshet.tables.engine.columns.ColumnLimits;
 import io.freshet.tables.engine.columns.ColumnLimits.Counter;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.MapEntries;
 import io.freshet.tables.engine.columns.NumberedField;
 import io.freshet.tables.engine.columns.ValueSchema.Source;
@@ -188,7 +188,7 @@ final class ProtobufColumns {
         if (hasUnknown) {
             String encoded = Base64.getEncoder()
                     .encodeToString(message.getUnknownFields().toByteArray());
-            values.put(ProtobufText.UNKNOWN_FIELDS, new Inexact(null, encoded));
+            values.put(ProtobufText.UNKNOWN_FIELDS, new InexactValue(null, encoded));
         }
         return values;
     }

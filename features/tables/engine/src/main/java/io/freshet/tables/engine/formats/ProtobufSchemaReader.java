@@ -12,7 +12,7 @@ import io.freshet.schemas.formats.protobuf.ProtobufMessages;
 import io.freshet.tables.engine.columns.ColumnLimits.Counter;
 import io.freshet.tables.engine.columns.NumberedColumns;
 import io.freshet.tables.engine.columns.NumberedField;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.ValueSchema;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,7 +45,7 @@ final class ProtobufSchemaReader implements SchemaReader {
     }
 
     private interface MessageDecoder {
-        Decoded decode(byte[] bytes, int start);
+        DecodedValue decode(byte[] bytes, int start);
     }
 
     @Override
@@ -73,7 +73,7 @@ final class ProtobufSchemaReader implements SchemaReader {
             return decoder(messages, type, mapping);
         } catch (FreshetException e) {
             return (bytes, start) -> {
-                throw Unfit.because(String.valueOf(e.getMessage()));
+                throw RecordErrors.because(String.valueOf(e.getMessage()));
             };
         }
     }
@@ -126,7 +126,7 @@ final class ProtobufSchemaReader implements SchemaReader {
                 Map<String, Object> fields = (Map<String, Object>) Objects.requireNonNull(value);
                 fields.put(NumberedField.TYPE_KEY, type.getFullName());
             }
-            return Decoded.withSchema(value, mapped.schema);
+            return DecodedValue.withSchema(value, mapped.schema);
         };
     }
 

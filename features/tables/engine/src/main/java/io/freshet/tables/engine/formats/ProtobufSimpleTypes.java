@@ -10,8 +10,8 @@ import io.freshet.schemas.formats.protobuf.KnownType;
 import io.freshet.schemas.formats.protobuf.ProtobufMessages;
 import io.freshet.schemas.formats.protobuf.ProtobufText;
 import io.freshet.tables.engine.columns.ColumnLimits.Counter;
-import io.freshet.tables.engine.columns.Inexact;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.InexactValue;
+import io.freshet.tables.engine.columns.RecordErrors;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -89,7 +89,8 @@ record ProtobufSimpleTypes(ProtobufMessages messages, TypeMapping mapping) {
     Object withUnknownFields(@Nullable Object value, Message message, Counter counter) {
         return message.getUnknownFields().isEmpty()
                 ? value
-                : new Inexact(value instanceof Inexact inexact ? inexact.nearest() : value, json(message, counter));
+                : new InexactValue(
+                        value instanceof InexactValue inexact ? inexact.nearest() : value, json(message, counter));
     }
 
     private String json(Message message, Counter counter) {
@@ -131,7 +132,7 @@ record ProtobufSimpleTypes(ProtobufMessages messages, TypeMapping mapping) {
             Math.multiplyExact(seconds, 1_000_000L);
             return Instant.ofEpochSecond(seconds, nanos).atOffset(ZoneOffset.UTC);
         } catch (DateTimeException | ArithmeticException e) {
-            throw Unfit.because("The data contains a timestamp that is out of range: " + seconds + " s");
+            throw RecordErrors.because("The data contains a timestamp that is out of range: " + seconds + " s");
         }
     }
 
@@ -154,6 +155,6 @@ record ProtobufSimpleTypes(ProtobufMessages messages, TypeMapping mapping) {
     }
 
     private static Object inexactIfText(Object value) {
-        return value instanceof String text ? new Inexact(null, text) : value;
+        return value instanceof String text ? new InexactValue(null, text) : value;
     }
 }

@@ -8,7 +8,7 @@ import io.freshet.schemas.api.SchemaId;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.client.Revalidation;
 import io.freshet.schemas.formats.client.SchemaRegistry;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.ValueSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -72,9 +72,9 @@ final class RegistryDecoder implements Decoder {
      */
     private record Schema(
             @Nullable RegisteredSchema registered, @Nullable Decoder decoder, String problem, long fetchedNs) {
-        Decoded decode(byte[] bytes) {
+        DecodedValue decode(byte[] bytes) {
             if (decoder == null) {
-                throw Unfit.because(problem);
+                throw RecordErrors.because(problem);
             }
             return decoder.decode(bytes);
         }
@@ -101,19 +101,19 @@ final class RegistryDecoder implements Decoder {
     }
 
     @Override
-    public Decoded decode(byte[] bytes, Headers headers) {
+    public DecodedValue decode(byte[] bytes, Headers headers) {
         Header header = part.isLatest ? null : headers.lastHeader(part.header);
         return decode(SchemaId.prefixed(header == null ? null : header.value(), bytes));
     }
 
     @Override
-    public Decoded decode(byte[] bytes) {
+    public DecodedValue decode(byte[] bytes) {
         if (part.isLatest) {
             return decodeWithLatest(bytes);
         }
         SchemaId id = SchemaId.at(ByteBuffer.wrap(bytes));
         if (id == null) {
-            throw Unfit.because(SchemaId.MISSING);
+            throw RecordErrors.because(SchemaId.MISSING);
         }
         Schema schema = cached(id);
         if (schema == null || (schema.registered == null && isDue(schema))) {
@@ -129,7 +129,7 @@ final class RegistryDecoder implements Decoder {
     @Override
     public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema) {
         if (!schema.type().equals(reader.schemaType())) {
-            throw Unfit.because(wrongType(schema));
+            throw RecordErrors.because(wrongType(schema));
         }
         return reader.schemas(schema, mapping);
     }
@@ -161,7 +161,7 @@ final class RegistryDecoder implements Decoder {
     }
 
     /** Protobuf and JSON still decode with an outdated schema, so it is refreshed by age as well as after a failure. */
-    private Decoded decodeWithLatest(byte[] bytes) {
+    private DecodedValue decodeWithLatest(byte[] bytes) {
         Schema schema = latest;
         if (schema != null && !isDue(schema)) {
             try {

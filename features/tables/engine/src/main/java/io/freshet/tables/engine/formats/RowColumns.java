@@ -5,10 +5,10 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.Columns;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.RecordErrors;
+import io.freshet.tables.engine.columns.RequiredColumns;
 import io.freshet.tables.engine.columns.TypeMerge;
-import io.freshet.tables.engine.columns.Unfit;
 import io.freshet.tables.engine.columns.ValueSchema;
-import io.freshet.tables.engine.columns.Wanted;
 import io.freshet.tables.engine.rows.RowLayout;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -58,7 +58,7 @@ final class RowColumns {
 
     /** The value as it goes into the columns that other schemas have created. Pass the result to {@link #fit}. */
     @Nullable
-    Decoded placed(@Nullable Decoded value) {
+    DecodedValue placed(@Nullable DecodedValue value) {
         return value == null ? null : placements.place(value, layout);
     }
 
@@ -67,7 +67,7 @@ final class RowColumns {
      *
      * @param conversion may run twice, so it must have no side effects
      */
-    <T> T fit(@Nullable Decoded key, @Nullable Decoded value, Function<RowLayout, T> conversion) {
+    <T> T fit(@Nullable DecodedValue key, @Nullable DecodedValue value, Function<RowLayout, T> conversion) {
         RowLayout trial = value == null ? layout : placements.withRecordType(value, layout);
         ValueSchema keySchema = unknown(key, knownKeys);
         if (keySchema != null) {
@@ -101,18 +101,18 @@ final class RowColumns {
         return result;
     }
 
-    private static @Nullable ValueSchema unknown(@Nullable Decoded decoded, Set<ValueSchema> known) {
+    private static @Nullable ValueSchema unknown(@Nullable DecodedValue decoded, Set<ValueSchema> known) {
         return decoded == null || decoded.schema() == null || known.contains(decoded.schema())
                 ? null
                 : decoded.schema();
     }
 
-    private Columns merged(RowLayout trial, Wanted wanted, boolean isOwnColumn) {
+    private Columns merged(RowLayout trial, RequiredColumns wanted, boolean isOwnColumn) {
         return isOwnColumn ? merge.withOwnColumn(trial.columns(), wanted) : merge.withFields(trial.columns(), wanted);
     }
 
     /** A schema that contradicts the partitioning pauses the table, but a single value must not. */
-    private RowLayout withInferred(RowLayout trial, Optional<Wanted> wanted, boolean isOwnColumn) {
+    private RowLayout withInferred(RowLayout trial, Optional<RequiredColumns> wanted, boolean isOwnColumn) {
         RowLayout wider = wanted.isEmpty() ? trial : trial.with(merged(trial, wanted.get(), isOwnColumn));
         if (wider != trial) {
             try {
@@ -120,7 +120,7 @@ final class RowColumns {
                         .requireApplicable(wider.schema(), wider.columns().names());
             } catch (FreshetException e) {
                 throw e.kind() == ErrorKind.INVALID
-                        ? Unfit.because("The record's new columns do not suit the table. " + e.getMessage())
+                        ? RecordErrors.because("The record's new columns do not suit the table. " + e.getMessage())
                         : e;
             }
         }

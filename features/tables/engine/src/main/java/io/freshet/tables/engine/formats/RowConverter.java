@@ -5,7 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Turns;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.rows.HeapSize;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowChange;
@@ -62,8 +62,8 @@ public final class RowConverter {
     /** @param reason why the record cannot be decoded; empty if it can */
     private record Draft(
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
-            @Nullable Decoded key,
-            @Nullable Decoded value,
+            @Nullable DecodedValue key,
+            @Nullable DecodedValue value,
             String reason) {}
 
     /** The table properties that the records so far have changed. */
@@ -77,16 +77,17 @@ public final class RowConverter {
     }
 
     /** Converts {@code records} in their order, one slice at a time as the iteration reaches it. It can be iterated once. */
-    public Iterable<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+    public Iterable<ConvertedRecord> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
         return convert(records, slice -> {});
     }
 
     /** @param onSlice sees each slice before its first element is returned. The table's columns may have changed for it */
-    public Iterable<Converted> convert(
-            List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records, Consumer<List<Converted>> onSlice) {
+    public Iterable<ConvertedRecord> convert(
+            List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records,
+            Consumer<List<ConvertedRecord>> onSlice) {
         Iterator<ConsumerRecord<byte @Nullable [], byte @Nullable []>> remaining = records.iterator();
         return () -> new Iterator<>() {
-            private Iterator<Converted> slice = Collections.emptyIterator();
+            private Iterator<ConvertedRecord> slice = Collections.emptyIterator();
 
             @Override
             public boolean hasNext() {
@@ -94,9 +95,9 @@ public final class RowConverter {
             }
 
             @Override
-            public Converted next() {
+            public ConvertedRecord next() {
                 if (!slice.hasNext() && remaining.hasNext()) {
-                    List<Converted> converted = convertSlice(decodeSlice(remaining));
+                    List<ConvertedRecord> converted = convertSlice(decodeSlice(remaining));
                     onSlice.accept(converted);
                     slice = converted.iterator();
                 }
@@ -113,8 +114,8 @@ public final class RowConverter {
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record = records.next();
             turns.step();
             try {
-                Decoded key = decode(decoders.keys(), record.key(), record.headers());
-                Decoded value = decode(decoders.values(), record.value(), record.headers());
+                DecodedValue key = decode(decoders.keys(), record.key(), record.headers());
+                DecodedValue value = decode(decoders.values(), record.value(), record.headers());
                 sizeBytes += rowBytes + sizeBytes(key) + sizeBytes(value);
                 drafts.add(new Draft(record, key, value, ""));
             } catch (RuntimeException | StackOverflowError e) {
@@ -124,7 +125,7 @@ public final class RowConverter {
         return drafts;
     }
 
-    private static long sizeBytes(@Nullable Decoded decoded) {
+    private static long sizeBytes(@Nullable DecodedValue decoded) {
         return decoded == null
                 ? 0
                 : HeapSize.of(decoded.value()) + HeapSize.of(decoded.change().before());
@@ -136,7 +137,7 @@ public final class RowConverter {
             if (e.kind() != ErrorKind.INVALID) {
                 throw e;
             }
-            return Unfit.bounded(String.valueOf(e.getMessage()));
+            return RecordErrors.bounded(String.valueOf(e.getMessage()));
         }
         if (error instanceof StackOverflowError) {
             return "The record or its schema is nested too deeply to be converted";
@@ -148,17 +149,17 @@ public final class RowConverter {
                     table.table().name(),
                     error);
         }
-        return Unfit.bounded("The record cannot be converted because of an unexpected error: " + error);
+        return RecordErrors.bounded("The record cannot be converted because of an unexpected error: " + error);
     }
 
     /** Rows are converted again after the table has assigned IDs to their new columns. */
-    private List<Converted> convertSlice(List<Draft> drafts) {
+    private List<ConvertedRecord> convertSlice(List<Draft> drafts) {
         RowChange.Delete lastMove = keyed == null ? null : keyed.lastMove();
         while (true) {
             if (keyed != null) {
                 keyed.rewindTo(lastMove);
             }
-            List<Converted> converted = drafts.stream().map(this::fill).toList();
+            List<ConvertedRecord> converted = drafts.stream().map(this::fill).toList();
             boolean hasGrown = columns.grow();
             if (keyed != null && keyed.addOwnColumns(layout(), converted)) {
                 columns = new RowColumns(table);
@@ -168,31 +169,31 @@ public final class RowConverter {
         }
     }
 
-    private static @Nullable Decoded decode(Decoder decoder, byte @Nullable [] bytes, Headers headers) {
+    private static @Nullable DecodedValue decode(Decoder decoder, byte @Nullable [] bytes, Headers headers) {
         return bytes == null ? null : decoder.decode(bytes, headers);
     }
 
-    private Converted fill(Draft draft) {
+    private ConvertedRecord fill(Draft draft) {
         turns.step();
         if (!draft.reason().isEmpty()) {
-            return new Converted(draft.record(), null, null, draft.reason());
+            return new ConvertedRecord(draft.record(), null, null, draft.reason());
         }
         try {
-            Decoded value = columns.placed(draft.value());
+            DecodedValue value = columns.placed(draft.value());
             return columns.fit(draft.key(), value, layout -> fit(layout, draft, value));
         } catch (IdentityChange e) {
-            return new Converted(draft.record(), null, null, String.valueOf(e.getMessage()), true);
+            return new ConvertedRecord(draft.record(), null, null, String.valueOf(e.getMessage()), true);
         } catch (RuntimeException | StackOverflowError e) {
-            return new Converted(draft.record(), null, null, reasonOf(e));
+            return new ConvertedRecord(draft.record(), null, null, reasonOf(e));
         }
     }
 
-    private Converted fit(RowLayout layout, Draft draft, @Nullable Decoded value) {
-        Decoded key = draft.key();
+    private ConvertedRecord fit(RowLayout layout, Draft draft, @Nullable DecodedValue value) {
+        DecodedValue key = draft.key();
         if (keyed != null) {
             return keyed.convert(layout, draft.record(), key, value);
         }
         Record row = layout.row(draft.record(), key == null ? null : key.value(), value == null ? null : value.value());
-        return new Converted(draft.record(), row, null, "");
+        return new ConvertedRecord(draft.record(), row, null, "");
     }
 }

@@ -2,7 +2,7 @@
 package io.freshet.tables.engine.formats;
 
 import io.freshet.tables.engine.columns.ColumnLimits;
-import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.columns.RecordErrors;
 
 /**
  * Bounds the work of expanding one schema into a type, since a short schema can describe 2^n fields. The bounds are wider than
@@ -18,11 +18,11 @@ final class SchemaBudget {
     void count(int depth) {
         types++;
         if (types > MAX_TYPES) {
-            throw Unfit.because("The schema expands to more than " + MAX_TYPES + " types, but a table has at most "
-                    + ColumnLimits.MAX_COLUMNS + " columns");
+            throw RecordErrors.because("The schema expands to more than " + MAX_TYPES
+                    + " types, but a table has at most " + ColumnLimits.MAX_COLUMNS + " columns");
         }
         if (depth > MAX_DEPTH) {
-            throw Unfit.because("The schema is nested more than " + MAX_DEPTH + " levels deep");
+            throw RecordErrors.because("The schema is nested more than " + MAX_DEPTH + " levels deep");
         }
     }
 }

@@ -6,8 +6,8 @@ import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryService;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.TypeMerge;
-import io.freshet.tables.engine.columns.Unfit;
 import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
@@ -34,7 +34,7 @@ public final class SchemaTrial {
         for (Supplier<ValueSchema> type : types) {
             RowColumns columns = new RowColumns(table, table.timeColumns(), TypeMerge.Mode.TRIAL);
             try {
-                Decoded empty = Decoded.withSchema(null, type.get());
+                DecodedValue empty = DecodedValue.withSchema(null, type.get());
                 RowLayout layout =
                         columns.fit(isKey ? empty : null, isKey ? null : columns.placed(empty), wider -> wider);
                 table.arrangement()
@@ -52,7 +52,7 @@ public final class SchemaTrial {
         if (error.kind() != ErrorKind.INVALID) {
             throw error;
         }
-        return Unfit.bounded(String.valueOf(error.getMessage()));
+        return RecordErrors.bounded(String.valueOf(error.getMessage()));
     }
 
     private static RegistryService.Response noLookup(String target, long timeoutMs) {

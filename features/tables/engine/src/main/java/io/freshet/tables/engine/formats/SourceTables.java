@@ -71,7 +71,7 @@ public final class SourceTables {
      *
      * @param key null unless the record's key is the key of the row
      */
-    void add(ConsumerRecord<?, ?> record, Change change, @Nullable Decoded key) {
+    void add(ConsumerRecord<?, ?> record, Change change, @Nullable DecodedValue key) {
         String name = change.source();
         if (isOff || (name == null && sources.isEmpty())) {
             return;

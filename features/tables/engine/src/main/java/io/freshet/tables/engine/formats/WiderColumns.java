@@ -33,8 +33,8 @@ public final class WiderColumns {
         byte[] keyBytes = record.key();
         byte[] valueBytes = record.value();
         try {
-            Decoded key = keyBytes == null ? null : decoders.keys().decode(keyBytes, record.headers());
-            Decoded value =
+            DecodedValue key = keyBytes == null ? null : decoders.keys().decode(keyBytes, record.headers());
+            DecodedValue value =
                     valueBytes == null ? null : columns.placed(decoders.values().decode(valueBytes, record.headers()));
             columns.fit(
                     key,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the bytes of keys and values say, by their format. */
+/** Decoders for the formats of keys and values. */
 @NullMarked
 package io.freshet.tables.engine.formats;
 

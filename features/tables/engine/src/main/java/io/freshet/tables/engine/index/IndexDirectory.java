@@ -147,7 +147,7 @@ final class IndexDirectory {
         }
     }
 
-    /** Deletes the databases that nobody has open, or has used within {@link #RETENTION}. */
+    /** Deletes the databases that are not open and were not used within {@link #RETENTION}. */
     void deleteExpired() {
         deleteUnused(root, clock.wallMs() - RETENTION.toMillis());
     }
@@ -179,18 +179,18 @@ final class IndexDirectory {
         }
     }
 
-    /** Deletes the databases of a table that nobody has open. */
+    /** Deletes a table's databases, except those that are open. */
     void delete(String name) {
         list(root.resolve(name)).forEach(IndexDirectory::delete);
     }
 
-    /** Deletes all that nobody has open. */
+    /** Deletes all databases that are not open. */
     void deleteAll() {
         list(root).forEach(table -> list(table).forEach(IndexDirectory::delete));
         deleteIfEmpty(root);
     }
 
-    /** False if somebody has the database open. */
+    /** Returns false if the database is open. */
     static boolean delete(Path directory) {
         RocksDB.loadLibrary();
         try (Options options = new Options()) {

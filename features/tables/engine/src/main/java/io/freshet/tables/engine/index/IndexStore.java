@@ -93,7 +93,7 @@ final class IndexStore implements AutoCloseable {
         this.db = db;
     }
 
-    /** Fails if somebody has it open. */
+    /** Fails if the database is already open. */
     static IndexStore open(Path directory, IndexMemory memory, boolean isNew) throws RocksDBException {
         Options options = memory.newOptions().setCreateIfMissing(isNew);
         try {
@@ -108,7 +108,7 @@ final class IndexStore implements AutoCloseable {
         return directory;
     }
 
-    /** False if somebody has deleted the files. */
+    /** Returns false if the files were deleted. */
     boolean exists() {
         return Files.exists(directory.resolve("CURRENT"));
     }

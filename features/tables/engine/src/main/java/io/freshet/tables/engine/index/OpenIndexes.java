@@ -128,7 +128,7 @@ final class OpenIndexes implements AutoCloseable {
                 .forEach(one -> remove(one, false));
     }
 
-    /** Closes the index as soon as nobody uses it. */
+    /** Closes the index once it is no longer in use. */
     synchronized void remove(Open index, boolean deletesFiles) {
         index.isDiscarded |= deletesFiles;
         if (!index.isRemoved) {

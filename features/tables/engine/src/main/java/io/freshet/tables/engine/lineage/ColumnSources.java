@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.lineage;
 
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
-import io.freshet.tables.engine.columns.OtherNames;
 import io.freshet.tables.engine.rows.RowKeys;
 import io.freshet.tables.engine.rows.RowLayout;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ final class ColumnSources {
     /** By column name, in the table's order. Columns that no single field fills are omitted. */
     static Map<String, String> of(Table table, boolean isDebezium) {
         RowLayout layout = RowLayout.of(table);
-        OtherNames names = OtherNames.of(table);
+        ColumnAliases names = ColumnAliases.of(table);
         Map<String, String> sources = new LinkedHashMap<>();
         for (NestedField column : table.schema().columns()) {
             String name = column.name();

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.freshet.tables.api.LineageSettings;
 import io.freshet.tables.engine.catalog.TableName;
-import io.freshet.tables.engine.deadletters.LetterLayout;
+import io.freshet.tables.engine.deadletters.DeadLetterLayout;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,7 +30,7 @@ record Datasets(LineageSettings settings, String catalogType, String topic, Tabl
                     .forEach(field -> fields.addObject().put("name", field));
             describe(addTable(outputs, table, found.location(), found.schema()), found);
             found.lettersLocation()
-                    .ifPresent(location -> addTable(outputs, table.deadLetters(), location, LetterLayout.schema()));
+                    .ifPresent(location -> addTable(outputs, table.deadLetters(), location, DeadLetterLayout.schema()));
         });
     }
 

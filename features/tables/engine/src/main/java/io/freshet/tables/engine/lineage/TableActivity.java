@@ -19,7 +19,7 @@ public final class TableActivity {
      * @param hasAdvanced whether a commit or a round succeeded
      * @param isPaused whether the last round ended with an error that needs an operator
      */
-    record News(
+    record Updates(
             boolean hasAdvanced,
             boolean hasCommitted,
             boolean isPaused,
@@ -54,8 +54,8 @@ public final class TableActivity {
         return isEnded;
     }
 
-    synchronized News take() {
-        News news = new News(hasAdvanced, hasCommitted, isPaused, isEnded, rows, schemaIds);
+    synchronized Updates take() {
+        Updates news = new Updates(hasAdvanced, hasCommitted, isPaused, isEnded, rows, schemaIds);
         hasAdvanced = false;
         hasCommitted = false;
         rows = 0;

@@ -71,7 +71,7 @@ final class TableRuns {
 
     /** Sends the events that are due, and returns whether more will follow. Blocks while it reads the table. */
     boolean step() {
-        TableActivity.News news = activity.take();
+        TableActivity.Updates news = activity.take();
         boolean fails = news.isPaused() && (!wasPaused || news.hasAdvanced());
         wasPaused = news.isPaused();
         boolean starts = run == null && (news.hasAdvanced() || fails);

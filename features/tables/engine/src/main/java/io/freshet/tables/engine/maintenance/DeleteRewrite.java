@@ -4,7 +4,7 @@ package io.freshet.tables.engine.maintenance;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.commit.Rearranging;
+import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.DeletedPositions;
@@ -96,7 +96,7 @@ final class DeleteRewrite {
         if (obsolete.isEmpty()) {
             return Outcome.NOT_NEEDED;
         }
-        if (new Rearranging(table).commitOnLatest(start.snapshotId(), this::replace)) {
+        if (new MaintenanceCommit(table).commitOnLatest(start.snapshotId(), this::replace)) {
             newDeletes.discardExcept(added);
             return Outcome.COMMITTED;
         }

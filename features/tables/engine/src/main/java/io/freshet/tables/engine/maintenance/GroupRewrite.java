@@ -4,7 +4,7 @@ package io.freshet.tables.engine.maintenance;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.commit.Rearranging;
+import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.rows.DeletedPositions;
 import io.freshet.tables.engine.rows.DeletedRows;
@@ -102,7 +102,7 @@ final class GroupRewrite {
             throw e;
         }
         // After an error, the table may have the files. If it does not, they are removed later as orphans.
-        if (new Rearranging(table).commitOnLatest(readAt.snapshotId(), this::replace)) {
+        if (new MaintenanceCommit(table).commitOnLatest(readAt.snapshotId(), this::replace)) {
             newDeletes.discardExcept(added);
             return Optional.of(written);
         }

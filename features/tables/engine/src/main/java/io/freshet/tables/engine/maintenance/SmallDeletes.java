@@ -2,7 +2,7 @@
 package io.freshet.tables.engine.maintenance;
 
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.commit.Rearranging;
+import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.DeletedPositions;
@@ -72,7 +72,7 @@ public final class SmallDeletes {
         List<DataFile> data = live.data(start);
         NewDeletes writer = new NewDeletes(table, randomness);
         List<DeleteFile> merged = writer.writeShared(data, DeletedPositions.of(table, data, small));
-        boolean isCommitted = new Rearranging(table).commitOnLatest(start.snapshotId(), (transaction, latest) -> {
+        boolean isCommitted = new MaintenanceCommit(table).commitOnLatest(start.snapshotId(), (transaction, latest) -> {
             RewriteFiles change = transaction.newRewrite().validateFromSnapshot(latest.snapshotId());
             small.forEach(change::deleteFile);
             merged.forEach(file -> change.addFile(file, start.sequenceNumber()));
@@ -98,10 +98,10 @@ public final class SmallDeletes {
                                 .add(file);
                     }
                 });
-        List<List<DeleteFile>> crowded = new ArrayList<>(partitions.values());
-        crowded.sort(Comparator.comparingInt(files -> -files.size()));
+        List<List<DeleteFile>> candidates = new ArrayList<>(partitions.values());
+        candidates.sort(Comparator.comparingInt(files -> -files.size()));
         List<DeleteFile> chosen = new ArrayList<>();
-        for (List<DeleteFile> files : crowded) {
+        for (List<DeleteFile> files : candidates) {
             List<DeleteFile> smallest = smallest(files, MAX_FILES - chosen.size(), MAX_POSITIONS - positions(chosen));
             if (smallest.size() >= MIN_FILES) {
                 chosen.addAll(smallest);

@@ -33,7 +33,10 @@ public final class BackgroundJvm {
     private static final List<String> OPTION_VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-    /** Pauses harm nobody there, so it has the collector that takes least CPU and memory. Standard output stays free for calls. */
+    /**
+     * GC pauses are harmless in this JVM, so it uses the collector with the lowest CPU and memory cost. Standard output is reserved for
+     * calls.
+     */
     private static final List<String> OPTIONS = List.of(
             "-Xms32m",
             "-XX:+UseSerialGC",

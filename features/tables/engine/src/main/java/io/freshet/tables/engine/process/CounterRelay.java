@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells by how much the counters of a child process have grown, for the server to add to its own. Safe for use by many threads. */
+/** Reports the counter increments of a child process, which the server adds to its own counters. Thread-safe. */
 public final class CounterRelay {
     private final MeterRegistry meters;
-    private final Map<Meter.Id, Double> told = new HashMap<>();
+    private final Map<Meter.Id, Double> reported = new HashMap<>();
 
     /** Of one counter. */
     public record Increase(
@@ -41,9 +41,9 @@ public final class CounterRelay {
         List<Increase> increases = new ArrayList<>();
         for (Counter counter : Search.in(meters).counters()) {
             Meter.Id id = counter.getId();
-            double amount = counter.count() - told.getOrDefault(id, 0.0);
+            double amount = counter.count() - reported.getOrDefault(id, 0.0);
             if (amount > 0) {
-                told.merge(id, amount, Double::sum);
+                reported.merge(id, amount, Double::sum);
                 Map<String, String> tags = id.getTags().stream().collect(Collectors.toMap(Tag::getKey, Tag::getValue));
                 increases.add(new Increase(id.getName(), tags, id.getBaseUnit(), id.getDescription(), amount));
             }

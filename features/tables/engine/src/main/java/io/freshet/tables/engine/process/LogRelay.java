@@ -15,7 +15,8 @@ import org.slf4j.event.Level;
 /** Brings the log of a child process into this one's, so that the operator's levels, layout and files hold for both. */
 final class LogRelay {
     /** Makes the child write each event as one line of JSON. */
-    static final String OPTION = "-Dlog4j2.configurationFile=classpath:io/freshet/tables/engine/process/log4j2.properties";
+    static final String OPTION =
+            "-Dlog4j2.configurationFile=classpath:io/freshet/tables/engine/process/log4j2.properties";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRelay.class);
     private static final ObjectMapper JSON = new ObjectMapper();

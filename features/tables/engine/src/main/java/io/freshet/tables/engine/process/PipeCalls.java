@@ -49,7 +49,7 @@ public final class PipeCalls {
     private final BufferedReader input;
     private final OutputStream output;
     private final AtomicLong ids = new AtomicLong();
-    private final Map<Long, CompletableFuture<JsonNode>> unanswered = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
     private volatile boolean hasEnded;
 
     /** @param peer the other process, as errors name it at the start of a sentence */
@@ -60,8 +60,8 @@ public final class PipeCalls {
     }
 
     /**
-     * What the other end serves. Calls block while {@link #serve} brings their answers. They fail with the kind and message of the error
-     * there, and with INDETERMINATE when the other process ends.
+     * Returns a proxy for the other process. Calls block until {@link #serve} receives their responses. They fail with the kind and message
+     * of the remote error, or with INDETERMINATE if the other process exits.
      */
     public <T> T remote(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
@@ -74,9 +74,9 @@ public final class PipeCalls {
     }
 
     /**
-     * Answers calls by {@code target}, and returns when the other process has ended.
+     * Dispatches calls to {@code target} until the other process exits.
      *
-     * @param type a public interface whose methods have different names
+     * @param type a public interface without overloaded methods
      */
     public <T> void serve(Class<T> type, T target) {
         Map<String, Method> methods =
@@ -88,9 +88,9 @@ public final class PipeCalls {
                 if (message.has("method")) {
                     Method method =
                             requireNonNull(methods.get(message.get("method").asText()));
-                    threads.execute(() -> send(answer(message, method, target)));
+                    threads.execute(() -> send(handle(message, method, target)));
                 } else {
-                    Optional.ofNullable(unanswered.get(message.path("id").asLong()))
+                    Optional.ofNullable(pending.get(message.path("id").asLong()))
                             .ifPresent(call -> call.complete(message));
                 }
             }
@@ -98,15 +98,15 @@ public final class PipeCalls {
             LOG.debug("{} can no longer be read from: {}", peer, e.getClass().getName()); // The line may hold secrets.
         } finally {
             hasEnded = true;
-            unanswered.values().forEach(call -> call.completeExceptionally(ended()));
+            pending.values().forEach(call -> call.completeExceptionally(ended()));
             threads.shutdown();
         }
     }
 
     private @Nullable Object call(Method method, Object @Nullable [] arguments) {
         long id = ids.incrementAndGet();
-        CompletableFuture<JsonNode> answered = new CompletableFuture<>();
-        unanswered.put(id, answered);
+        CompletableFuture<JsonNode> responded = new CompletableFuture<>();
+        pending.put(id, responded);
         try {
             if (hasEnded) {
                 throw ended();
@@ -115,7 +115,7 @@ public final class PipeCalls {
                     .put("id", id)
                     .put("method", method.getName())
                     .set("arguments", JSON.valueToTree(arguments)));
-            return result(answered.get(), method);
+            return result(responded.get(), method);
         } catch (ExecutionException e) {
             throw FreshetException.of(e);
         } catch (InterruptedException e) {
@@ -123,34 +123,34 @@ public final class PipeCalls {
             throw new FreshetException(
                     ErrorKind.INDETERMINATE, peer + " had not responded when the call was interrupted", e);
         } finally {
-            unanswered.remove(id);
+            pending.remove(id);
         }
     }
 
-    private static @Nullable Object result(JsonNode answer, Method method) {
-        if (answer.has("error")) {
+    private static @Nullable Object result(JsonNode response, Method method) {
+        if (response.has("error")) {
             throw new FreshetException(
-                    ErrorKind.valueOf(answer.get("error").asText()),
-                    answer.get("message").asText());
+                    ErrorKind.valueOf(response.get("error").asText()),
+                    response.get("message").asText());
         }
-        return JSON.convertValue(answer.get("result"), JSON.constructType(method.getGenericReturnType()));
+        return JSON.convertValue(response.get("result"), JSON.constructType(method.getGenericReturnType()));
     }
 
-    private static JsonNode answer(JsonNode call, Method method, Object target) {
-        ObjectNode answer = JSON.createObjectNode().set("id", call.get("id"));
+    private static JsonNode handle(JsonNode call, Method method, Object target) {
+        ObjectNode response = JSON.createObjectNode().set("id", call.get("id"));
         try {
             Type[] types = method.getGenericParameterTypes();
             Object[] arguments = new Object[types.length];
             Arrays.setAll(
                     arguments, i -> JSON.convertValue(call.get("arguments").get(i), JSON.constructType(types[i])));
-            return answer.set("result", JSON.valueToTree(method.invoke(target, arguments)));
+            return response.set("result", JSON.valueToTree(method.invoke(target, arguments)));
         } catch (ReflectiveOperationException | RuntimeException e) {
             FreshetException error =
                     CatalogErrors.of(e instanceof InvocationTargetException thrown ? thrown.getTargetException() : e);
             if (error.kind() == ErrorKind.INTERNAL) {
                 LOG.warn("The call {} failed", method.getName(), error);
             }
-            return answer.put("error", error.kind().name()).put("message", error.getMessage());
+            return response.put("error", error.kind().name()).put("message", error.getMessage());
         }
     }
 

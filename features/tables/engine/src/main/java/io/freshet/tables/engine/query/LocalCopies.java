@@ -13,21 +13,21 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 
 /**
- * Makes the files of tables readable under plain names in one folder: links to what lies on this machine, copies of what is in a
- * store. Whoever gave the folder deletes it.
+ * Exposes table files under simple names in one directory, by linking local files and copying those in an object store. The caller deletes
+ * the directory.
  */
 final class LocalCopies {
     private static final String FILE_SCHEME = "file:";
     private static final int BYTES_PER_MB = 1 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final long maxBytes;
     private long copiedBytes;
     private int count;
 
     /** @param maxBytes of all copies */
-    LocalCopies(Path folder, long maxBytes) {
-        this.folder = folder;
+    LocalCopies(Path directory, long maxBytes) {
+        this.directory = directory;
         this.maxBytes = maxBytes;
     }
 
@@ -81,7 +81,7 @@ final class LocalCopies {
     /** A file that is not there yet. */
     Path newPath(String ending) {
         count++;
-        return folder.resolve(count + "." + ending);
+        return directory.resolve(count + "." + ending);
     }
 
     private static boolean isLocal(String location) {

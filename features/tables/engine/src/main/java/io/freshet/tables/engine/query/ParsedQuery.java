@@ -29,7 +29,7 @@ record ParsedQuery(Set<List<String>> tables, boolean wantsTables) {
         JsonNode parsed = parse(duck, sql);
         if (parsed.path("error").asBoolean()) {
             if (parsed.path("error_type").asText().equals("parser")) {
-                duck.prepareStatement(sql).close(); // says where it is wrong
+                duck.prepareStatement(sql).close(); // reports the position
             }
             throw new FreshetException(
                     ErrorKind.INVALID, "Only queries are supported; start with SELECT, WITH, DESCRIBE or SHOW TABLES");

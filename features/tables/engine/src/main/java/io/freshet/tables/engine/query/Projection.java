@@ -14,8 +14,8 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 
 /**
- * Says in SQL how the columns of a file become those of its table, which may have been renamed, added, moved or widened since: they are
- * found by their ids. What is the same on both sides stays as it is, so that DuckDB reads no more than a query needs.
+ * Generates the SQL that maps a file's columns to those of its table. Columns are matched by ID, because they may have been renamed, added,
+ * moved or widened. Unchanged columns are passed through, so that DuckDB reads no more than a query needs.
  */
 final class Projection {
     private int variables;

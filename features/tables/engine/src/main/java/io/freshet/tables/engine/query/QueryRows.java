@@ -4,7 +4,7 @@ package io.freshet.tables.engine.query;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the answer to a query, row by row. */
+/** Receives the result of a query, row by row. */
 public interface QueryRows {
     /** Comes once, before all rows. */
     void begin(List<Column> columns);

@@ -57,7 +57,7 @@ final class SnapshotView {
     }
 
     /** The text of the SELECT; its files are there until the copies are deleted. */
-    String select(Table table, Moment moment) throws SQLException {
+    String select(Table table, AsOf moment) throws SQLException {
         Optional<Snapshot> snapshot = moment.of(table);
         Schema schema = snapshot.isEmpty() || moment.isNow()
                 ? table.schema()

@@ -8,7 +8,7 @@ import org.apache.iceberg.types.Types.DecimalType;
 import org.apache.iceberg.types.Types.TimestampNanoType;
 import org.apache.iceberg.types.Types.TimestampType;
 
-/** Pieces of DuckDB's SQL. */
+/** Builds SQL fragments in DuckDB's dialect. */
 final class Sql {
     private Sql() {}
 

@@ -26,8 +26,8 @@ import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers SQL about the tables of a warehouse. Each table that a query names is loaded once, so a query sees one snapshot of it. DuckDB
- * works in memory and spills into the folder. Used by one thread.
+ * Runs SQL queries on the tables of a warehouse. Each referenced table is loaded once, so a query sees a single snapshot of it. DuckDB
+ * works in memory and spills to the directory. Not thread-safe.
  */
 public final class SqlSession {
     private static final String DEFAULT_NAMESPACE = "topics";
@@ -56,38 +56,38 @@ public final class SqlSession {
     private final Map<TableName, String> selects = new HashMap<>();
 
     /**
-     * @param folder for all files that queries need; the caller deletes it
+     * @param directory for all files that queries need; the caller deletes it
      * @param maxCopyBytes how much may be copied from an object store
      * @param moment as of when tables are read
      */
-    public record Settings(Path folder, long maxCopyBytes, Moment moment) {}
+    public record Settings(Path directory, long maxCopyBytes, AsOf moment) {}
 
     /** @param duck an empty database of DuckDB in memory, which the caller closes */
     public SqlSession(Warehouse warehouse, Connection duck, Settings settings) {
         this.warehouse = warehouse;
         this.duck = duck;
         this.settings = settings;
-        this.views = new SnapshotView(duck, new LocalCopies(settings.folder(), settings.maxCopyBytes()));
+        this.views = new SnapshotView(duck, new LocalCopies(settings.directory(), settings.maxCopyBytes()));
     }
 
     /**
-     * Answers one query; false if there are more rows than {@code maxRows}.
+     * Runs one query. Returns false if the result has more than {@code maxRows} rows.
      *
-     * @param asJson whether values come as JSON
-     * @throws FreshetException INVALID, in DuckDB's words, if the query is wrong
+     * @param asJson whether values are returned as JSON
+     * @throws FreshetException INVALID, with DuckDB's message, if the query is invalid
      */
-    public boolean ask(String sql, long maxRows, boolean asJson, QueryRows rows) {
+    public boolean query(String sql, long maxRows, boolean asJson, QueryRows rows) {
         try {
             prepare();
             ParsedQuery parsed = ParsedQuery.of(duck, sql);
             if (parsed.wantsTables()) {
-                return answer(listing(), maxRows, asJson, rows);
+                return runQuery(listing(), maxRows, asJson, rows);
             }
             requireOneTable(parsed);
             for (List<String> path : parsed.tables()) {
                 load(path);
             }
-            return answer(sql.strip().replaceAll("[;\\s]+$", ""), maxRows, asJson, rows);
+            return runQuery(sql.strip().replaceAll("[;\\s]+$", ""), maxRows, asJson, rows);
         } catch (SQLException e) {
             throw new FreshetException(ErrorKind.INVALID, explain(String.valueOf(e.getMessage())), e);
         }
@@ -97,7 +97,7 @@ public final class SqlSession {
         execute("SET TimeZone = 'UTC'");
         execute("SET memory_limit = '2GB'");
         execute("SET temp_directory = "
-                + Sql.text(settings.folder().resolve("spilled").toString()));
+                + Sql.text(settings.directory().resolve("spilled").toString()));
         execute("CREATE SCHEMA IF NOT EXISTS " + DEFAULT_NAMESPACE);
         execute("SET search_path = '" + DEFAULT_NAMESPACE + "'");
     }
@@ -141,7 +141,7 @@ public final class SqlSession {
         }
     }
 
-    /** As it is written in the catalog; SQL does not tell large letters from small ones. */
+    /** Returns the name as it is spelled in the catalog, because SQL identifiers are case-insensitive. */
     private Optional<TableName> find(TableName wanted) {
         if (warehouse.find(wanted).isPresent()) {
             return Optional.of(wanted);
@@ -178,14 +178,14 @@ public final class SqlSession {
                 : "SELECT * FROM (VALUES " + names + ") AS t(\"table\")";
     }
 
-    private boolean answer(String sql, long maxRows, boolean asJson, QueryRows rows) throws SQLException {
+    private boolean runQuery(String sql, long maxRows, boolean asJson, QueryRows rows) throws SQLException {
         List<Column> columns = columns(sql);
         String values = IntStream.range(0, columns.size())
                 .mapToObj(i -> asJson ? "CAST(to_json(c" + i + ") AS VARCHAR)" : "CAST(c" + i + " AS VARCHAR)")
                 .collect(Collectors.joining(", "));
         String names = IntStream.range(0, columns.size()).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
         try {
-            // A table, since a large answer then goes to the disk.
+            // Use a table, so that a large result spills to disk.
             execute("CREATE OR REPLACE TEMP TABLE answer AS SELECT " + values + " FROM (" + sql + "\n) AS q(" + names
                     + ")" + (maxRows == Long.MAX_VALUE ? "" : " LIMIT " + (maxRows + 1)));
         } catch (SQLException e) {
@@ -243,7 +243,7 @@ public final class SqlSession {
         }
     }
 
-    /** DuckDB's own words say what is wrong and where; the kind of error before them says nothing more. */
+    /** DuckDB's message describes the error and its position. The error type that precedes it adds no information. */
     private String explain(String message) {
         String text = message.replaceFirst("^[A-Za-z ]+ Error: ", "").strip();
         if (text.startsWith("Table with name")) {

@@ -14,7 +14,7 @@ import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.index.DeleteMode;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.LiveRows;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,9 +97,9 @@ public final class OtherEngine implements AutoCloseable {
     }
 
     /** Makes larger files of small ones, unless publishers come first each time. */
-    public Upkeep.Done compact() {
-        Upkeep.Limits limits = new Upkeep.Limits(128L << 20, Duration.ofDays(3));
-        return new Upkeep(Clock.system(), Randomness.secure(), limits).compact(warehouse.open(name));
+    public TableMaintenance.Done compact() {
+        TableMaintenance.Limits limits = new TableMaintenance.Limits(128L << 20, Duration.ofDays(3));
+        return new TableMaintenance(Clock.system(), Randomness.secure(), limits).compact(warehouse.open(name));
     }
 
     /**

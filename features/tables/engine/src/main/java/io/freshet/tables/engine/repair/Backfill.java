@@ -11,8 +11,8 @@ import io.freshet.tables.engine.commit.ForeignChange;
 import io.freshet.tables.engine.commit.Marks;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.topic.TopicLog;
@@ -26,14 +26,14 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * Writes a range of a topic into its table again: rows come out of the log as the settings say now, and one commit puts them in the place
- * of the old ones, with what is counted. Publishers go on meanwhile. It may be killed at any moment. Used by one thread.
+ * Republishes a range of a topic. Rows are rebuilt from the log with the current settings, and one commit replaces the old rows and their
+ * counts. Publishers continue concurrently, and the process may be killed at any time. Not thread-safe.
  */
 public final class Backfill {
     private static final int ATTEMPTS = 5;
 
     private final Table table;
-    private final LetterTable letterTable;
+    private final DeadLetterTable letterTable;
     private final DeadLetters letters;
     private final RowSettings settings;
     private final Randomness randomness;
@@ -60,7 +60,7 @@ public final class Backfill {
             long lost,
             Map<String, Long> stay) {}
 
-    public Backfill(Table table, LetterTable letters, RowSettings settings, Randomness randomness) {
+    public Backfill(Table table, DeadLetterTable letters, RowSettings settings, Randomness randomness) {
         this.table = table;
         this.letterTable = letters;
         this.letters = new DeadLetters(letters);
@@ -76,8 +76,8 @@ public final class Backfill {
     }
 
     /** Ends a backfill of the table, wherever it runs, and deletes what it has written; returns how many files, empty if there is none. */
-    public static Optional<Integer> abort(Table table, LetterTable letters) {
-        return Claim.of(table).map(claim -> Leftovers.clear(table, letters.find(), claim));
+    public static Optional<Integer> abort(Table table, DeadLetterTable letters) {
+        return Claim.of(table).map(claim -> LeftoverFiles.clear(table, letters.find(), claim));
     }
 
     /**
@@ -134,7 +134,7 @@ public final class Backfill {
             }
         } finally {
             if (!isCommitted) {
-                Leftovers.clear(table, letterTable.find(), claim);
+                LeftoverFiles.clear(table, letterTable.find(), claim);
             }
         }
         throw new FreshetException(

@@ -4,11 +4,11 @@ package io.freshet.tables.engine.repair;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.Rewrites;
-import io.freshet.tables.engine.commit.RightOfWay;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
@@ -37,7 +37,7 @@ final class Corrector {
 
     private final Table table;
     private final CommitStream stream;
-    private final RightOfWay rightOfWay;
+    private final CommitPriority commitPriority;
     private final DeadLetters letters;
     private final Randomness randomness;
     private @Nullable FreshetException lastFailure;
@@ -47,7 +47,7 @@ final class Corrector {
         this.letters = letters;
         this.randomness = randomness;
         stream = new CommitStream(table);
-        rightOfWay = new RightOfWay(table);
+        commitPriority = new CommitPriority(table);
     }
 
     /** Where the table is, with all dead letters in their table. INVALID if nothing is published yet. */
@@ -100,7 +100,7 @@ final class Corrector {
         try {
             return race(commitId, planned, change, letterFile, withdrawn, progress);
         } finally {
-            rightOfWay.end();
+            commitPriority.end();
         }
     }
 
@@ -141,7 +141,7 @@ final class Corrector {
                 return after;
             }
             if (attempt > 0) { // the first one is as old as the plan
-                rightOfWay.ask();
+                commitPriority.request();
             }
             position = stream.read();
             if (!Correction.isPublishingOnly(table, planned.head().orElseThrow())) {
@@ -155,7 +155,7 @@ final class Corrector {
                         + ATTEMPTS + " attempts; pause the table with freshet table pause and retry");
     }
 
-    /** Commits only if nobody has written since {@code position}; false if somebody has, and publishers then wait for the next attempt. */
+    /** Commits only if the table is unchanged since {@code position}. Otherwise returns false, and publishers wait for the next attempt. */
     boolean commitAt(
             String commitId,
             TablePosition position,
@@ -197,7 +197,7 @@ final class Corrector {
             Optional<TablePosition> done = commit.apply(to);
             if (done.isPresent()) {
                 settleSoon(done.get());
-                rightOfWay.end();
+                commitPriority.end();
                 return true;
             }
         } catch (FreshetException e) {
@@ -207,7 +207,7 @@ final class Corrector {
             }
             lastFailure = e.kind() == ErrorKind.UNAVAILABLE ? e : null;
         }
-        rightOfWay.ask();
+        commitPriority.request();
         return false;
     }
 
@@ -222,7 +222,7 @@ final class Corrector {
         }
     }
 
-    /** The correction is in the table, so a failure is none of it: whoever writes next does the same. */
+    /** A failure here does not fail the correction, which is already committed. The next writer retries this step. */
     void settleSoon(TablePosition position) {
         try {
             settle(position);

@@ -6,7 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.batch.Trial;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.SchemaChange;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.rows.FileRows;
@@ -17,7 +17,7 @@ import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.rows.RowPlace;
 import io.freshet.tables.engine.settings.Envelope;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +76,7 @@ final class KeyHistory {
         this.table = table;
         this.spill = spill;
         decoders = Decoders.of(table, settings, () -> true);
-        growing = new GrowingTable(table, WantedArrangement.of(settings));
+        growing = new GrowingTable(table, ConfiguredArrangement.of(settings));
         converter = new RowConverter(growing, decoders, settings.envelope() == Envelope.debezium, partitions > 1);
         trial = new Trial(table, settings, decoders);
         this.isCompacted = isCompacted;
@@ -114,7 +114,7 @@ final class KeyHistory {
                 listener.accept(place(part.records().get(0)), part.reason());
             }
         }
-        for (Converted converted : converter.convert(
+        for (ConvertedRecord converted : converter.convert(
                 records.stream().filter(one -> !rejected.contains(place(one))).toList())) {
             RowPlace place = place(converted.record());
             // Its delete of the old key must not be applied without the rest.
@@ -141,7 +141,7 @@ final class KeyHistory {
             List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records,
             BiConsumer<RowPlace, String> unfit,
             BiConsumer<byte[], KeyEvent> listener) {
-        for (Converted converted : converter.convert(records)) {
+        for (ConvertedRecord converted : converter.convert(records)) {
             if (converted.isFitting()) {
                 add(converted, false, listener);
             } else {
@@ -154,7 +154,7 @@ final class KeyHistory {
         return new RowPlace(record.partition(), record.offset());
     }
 
-    private void add(Converted converted, boolean isSelected, BiConsumer<byte[], KeyEvent> listener) {
+    private void add(ConvertedRecord converted, boolean isSelected, BiConsumer<byte[], KeyEvent> listener) {
         RowChange change = converted.change();
         Map<List<Object>, KeyEvent.Kind> effects = new HashMap<>();
         Set<Integer> unchanged = Set.of();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** The part of a topic that a table has published. It remembers which records were read. Used by one thread; does not own the log. */
 final class PublishedLog implements TopicLog {
     private final TopicLog log;
-    private final Places read = new Places();
-    private Places pending = new Places();
+    private final RecordSet read = new RecordSet();
+    private RecordSet pending = new RecordSet();
     private Map<Integer, PartitionProgress> published;
     private Set<Integer> assigned = Set.of();
 
@@ -40,7 +40,7 @@ final class PublishedLog implements TopicLog {
     /** Counts the records since the last {@link #seek} as read. Those of a failed round may be deleted before its retry. */
     void confirm() {
         read.addAll(pending);
-        pending = new Places();
+        pending = new RecordSet();
     }
 
     boolean wasRead(RowPlace place) {
@@ -150,7 +150,7 @@ final class PublishedLog implements TopicLog {
 
     @Override
     public void seek(Map<Integer, Long> offsets) {
-        pending = new Places();
+        pending = new RecordSet();
         Map<Integer, Long> unfinished = new HashMap<>(offsets);
         unfinished.entrySet().removeIf(offset -> offset.getValue() >= end(offset.getKey()));
         assigned = Set.copyOf(unfinished.keySet());

@@ -5,7 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.rows.Origin;
@@ -94,7 +94,7 @@ final class RepairedKeys {
 
     private void convert(Writing open) {
         Iterator<KeyEvent> events = open.events.iterator();
-        for (Converted converted : open.converter.convert(open.records)) {
+        for (ConvertedRecord converted : open.converter.convert(open.records)) {
             RowChange change = converted.change();
             if (change == null || open.columns.change().isPresent()) {
                 throw new FreshetException(

@@ -10,8 +10,8 @@ import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFilter;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.rows.OffsetSet;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -208,7 +208,7 @@ final class Replacement {
         Set<RowPlace> gone = new HashSet<>();
         letters.table().ifPresent(found -> {
             found.refresh();
-            LetterFilter.ALL.read(found, "", letter -> {
+            DeadLetterFilter.ALL.read(found, "", letter -> {
                 RowPlace place = letter.place();
                 Counted range = ranges.get(place.partition());
                 if (isReplaced(place)) {

@@ -10,11 +10,11 @@ import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.Letter;
-import io.freshet.tables.engine.deadletters.LetterFilter;
-import io.freshet.tables.engine.deadletters.LetterTable;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
 /**
- * Makes rows of the dead letters that fit now, or discards them. One commit of the main table adds the rows and names the letters that go;
- * their table follows, now or with whoever writes next. Used by one thread.
+ * Converts dead letters that now fit the table into rows, or discards them. One commit to the main table adds the rows and lists the dead
+ * letters to remove. The dead-letter table is updated immediately or by the next writer. Not thread-safe.
  */
 public final class Replay {
     private static final int LETTERS_AT_A_TIME = 1_000;
@@ -52,7 +52,7 @@ public final class Replay {
      */
     public record Done(long rows, long superseded, Map<String, Long> stay) {}
 
-    public Replay(Table table, LetterTable letters, RowSettings settings, Randomness randomness) {
+    public Replay(Table table, DeadLetterTable letters, RowSettings settings, Randomness randomness) {
         this.table = table;
         this.letters = new DeadLetters(letters);
         this.settings = settings;
@@ -65,7 +65,7 @@ public final class Replay {
      *
      * @param topic opens the topic, which only an upsert table needs
      */
-    public Done run(LetterFilter filter, Supplier<TopicLog> topic) {
+    public Done run(DeadLetterFilter filter, Supplier<TopicLog> topic) {
         String commitId = randomness.nextUuid().toString();
         if (KeyColumns.of(table).isPresent()) {
             try (TopicLog log = topic.get()) {
@@ -76,16 +76,16 @@ public final class Replay {
     }
 
     /** Removes dead letters and counts their records as skipped; returns how many. */
-    public long discard(LetterFilter filter) {
+    public long discard(DeadLetterFilter filter) {
         return withdraw(filter, randomness.nextUuid().toString(), Attempt::skip).rows();
     }
 
-    private Done withdraw(LetterFilter filter, String commitId, BiConsumer<Attempt, Letter> action) {
+    private Done withdraw(DeadLetterFilter filter, String commitId, BiConsumer<Attempt, DeadLetter> action) {
         Done last = new Done(0, 0, Map.of());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             if (Correction.isIn(table, commitId)) {
-                return last; // although the answer was another one
+                return last; // committed despite the response
             }
             Attempt one = new Attempt(position, commitId + "-" + attempt);
             Optional<Table> source = letters.table();
@@ -102,7 +102,7 @@ public final class Replay {
         throw modifiedConcurrently();
     }
 
-    private Done repairKeys(LetterFilter filter, TopicLog log, String commitId) {
+    private Done repairKeys(DeadLetterFilter filter, TopicLog log, String commitId) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             corrector.requireSameTopic(log, position);
@@ -132,7 +132,7 @@ public final class Replay {
         final TablePosition position;
         final RowBatch batch;
         final Trial trial;
-        final Map<RowPlace, Letter> waiting = new HashMap<>();
+        final Map<RowPlace, DeadLetter> waiting = new HashMap<>();
         final Map<RowPlace, Boolean> taken = new HashMap<>();
         final Map<Integer, Correction.Range> ranges = new HashMap<>();
         final Map<String, Long> stay = new TreeMap<>();
@@ -144,7 +144,7 @@ public final class Replay {
             trial = new Trial(table, settings, decoders);
         }
 
-        void replay(Letter letter) {
+        void replay(DeadLetter letter) {
             if (!taken.containsKey(letter.place())) {
                 waiting.put(letter.place(), letter);
             }
@@ -153,17 +153,18 @@ public final class Replay {
             }
         }
 
-        void skip(Letter letter) {
+        void skip(DeadLetter letter) {
             if (taken.put(letter.place(), true) == null) {
                 count(letter, new ProgressChange(0, 0, 0, -1, -letter.digest(), 1, 1));
             }
         }
 
         private void convert() {
-            List<Letter> all = new ArrayList<>(waiting.values());
+            List<DeadLetter> all = new ArrayList<>(waiting.values());
             waiting.clear();
             int start = 0;
-            for (Trial.Part part : trial.split(all.stream().map(Letter::record).toList())) {
+            for (Trial.Part part :
+                    trial.split(all.stream().map(DeadLetter::record).toList())) {
                 if (part.reason().isEmpty()) {
                     convert(all.subList(start, start + part.records().size()));
                 } else {
@@ -173,11 +174,11 @@ public final class Replay {
             }
         }
 
-        private void convert(List<Letter> some) {
-            Iterator<Letter> letters = some.iterator();
-            for (Converted converted :
-                    batch.convert(some.stream().map(Letter::record).toList())) {
-                Letter letter = letters.next();
+        private void convert(List<DeadLetter> some) {
+            Iterator<DeadLetter> letters = some.iterator();
+            for (ConvertedRecord converted :
+                    batch.convert(some.stream().map(DeadLetter::record).toList())) {
+                DeadLetter letter = letters.next();
                 if (converted.isFitting()) {
                     taken.put(letter.place(), true);
                     count(letter, new ProgressChange(1, batch.add(converted), 0, -1, -letter.digest(), 0, 1));
@@ -187,7 +188,7 @@ public final class Replay {
             }
         }
 
-        private void count(Letter letter, ProgressChange one) {
+        private void count(DeadLetter letter, ProgressChange one) {
             long offset = letter.record().offset();
             ranges.merge(
                     letter.record().partition(),

@@ -10,15 +10,15 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.Claim;
+import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.PartitionProgress;
-import io.freshet.tables.engine.commit.RightOfWay;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFilter;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.retype.ColumnChange;
 import io.freshet.tables.engine.retype.ColumnSurvey;
@@ -57,7 +57,7 @@ public final class Rewrite {
     private static final int ATTEMPTS = 20;
 
     private final Table table;
-    private final LetterTable letterTable;
+    private final DeadLetterTable letterTable;
     private final DeadLetters letters;
     private final PublishSettings settings;
     private final BadRecords badRecords;
@@ -178,8 +178,8 @@ public final class Rewrite {
                 }
             }
         } finally {
-            new RightOfWay(table).end();
-            Leftovers.clear(table, letterTable.find(), claim);
+            new CommitPriority(table).end();
+            LeftoverFiles.clear(table, letterTable.find(), claim);
         }
         if (isStopped.getAsBoolean()) {
             return Optional.empty();
@@ -226,7 +226,7 @@ public final class Rewrite {
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             if (attempt > 0) {
-                new RightOfWay(table).ask();
+                new CommitPriority(table).request();
             }
             TablePosition now = corrector.begin();
             if (Correction.isIn(table, claim.id())) {
@@ -272,7 +272,7 @@ public final class Rewrite {
         letterTable
                 .find()
                 .ifPresent(found ->
-                        LetterFilter.ALL.read(found, head.topic(), letter -> survey.addSchemaOf(letter.record())));
+                        DeadLetterFilter.ALL.read(found, head.topic(), letter -> survey.addSchemaOf(letter.record())));
         if (badRecords != BadRecords.halt) {
             return true;
         }

@@ -4,10 +4,10 @@ package io.freshet.tables.engine.repair;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.deadletters.DeadLetter;
+import io.freshet.tables.engine.deadletters.DeadLetterFile;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.Letter;
-import io.freshet.tables.engine.deadletters.LetterFile;
-import io.freshet.tables.engine.deadletters.LetterFilter;
 import io.freshet.tables.engine.rows.RowPlace;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ final class RewriteCounts {
     private final String filesId;
     private final Map<Integer, ProgressChange> keptLetters = new HashMap<>();
     private final Map<Integer, ProgressChange> newLetters = new HashMap<>();
-    private @Nullable LetterFile file;
+    private @Nullable DeadLetterFile file;
     private long demotedRows;
     private long promotedLetters;
     private String firstReason = "";
@@ -40,7 +40,7 @@ final class RewriteCounts {
     /** Writes the files of dead letters, and returns the head that follows {@code now}. */
     StreamHead head(StreamHead now, String commitId) {
         draft.readLetters(this::add);
-        Optional<String> added = Optional.ofNullable(file).map(LetterFile::finish);
+        Optional<String> added = Optional.ofNullable(file).map(DeadLetterFile::finish);
         Optional<String> withdrawn = withdraw();
         Map<Integer, PartitionProgress> converted = draft.progress();
         Map<Integer, PartitionProgress> partitions = new HashMap<>();
@@ -58,7 +58,7 @@ final class RewriteCounts {
                 now.topic(), now.topicId(), now.epoch(), now.writer(), commitId, partitions, added, withdrawn);
     }
 
-    private void add(Letter letter) {
+    private void add(DeadLetter letter) {
         if (draft.wasRow(letter.place())) {
             firstReason = demotedRows == 0 ? letter.reason() : firstReason;
             demotedRows++;
@@ -82,7 +82,7 @@ final class RewriteCounts {
         Set<RowPlace> gone = new HashSet<>();
         letters.table().ifPresent(found -> {
             found.refresh();
-            LetterFilter.ALL.read(found, "", letter -> {
+            DeadLetterFilter.ALL.read(found, "", letter -> {
                 if (draft.supersedes(letter.place())) {
                     gone.add(letter.place());
                     promotedLetters += draft.rows().promoted().contains(letter.place()) ? 1 : 0;

@@ -20,10 +20,10 @@ import io.freshet.tables.engine.commit.RewriteCommit;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
-import io.freshet.tables.engine.deadletters.Letter;
-import io.freshet.tables.engine.deadletters.LetterFilter;
-import io.freshet.tables.engine.deadletters.LetterLayout;
-import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.deadletters.DeadLetter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterLayout;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.retype.ColumnChange;
 import io.freshet.tables.engine.retype.ColumnSurvey;
 import io.freshet.tables.engine.retype.Retyping;
@@ -35,7 +35,7 @@ import io.freshet.tables.engine.rows.RowKeys;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.rows.RowPlace;
 import io.freshet.tables.engine.rows.Truncation;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import io.freshet.tables.engine.topic.TopicLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,7 +82,7 @@ final class RewriteDraft {
     private final DraftTable draft;
     private final DraftTable letters;
     private final boolean isUpsert;
-    private final Places oldRows = new Places();
+    private final RecordSet oldRows = new RecordSet();
 
     /** Files with copies of old rows. */
     private final Set<String> copies = new HashSet<>();
@@ -101,7 +101,7 @@ final class RewriteDraft {
      * @param discarded such rows that have no key any more
      * @param promoted of an upsert table, the published records that are rows only in the draft
      */
-    record Rows(List<DataFile> files, Map<Integer, ProgressChange> kept, long discarded, Places promoted) {
+    record Rows(List<DataFile> files, Map<Integer, ProgressChange> kept, long discarded, RecordSet promoted) {
         long countKept() {
             return kept.values().stream().mapToLong(ProgressChange::rows).sum();
         }
@@ -118,12 +118,12 @@ final class RewriteDraft {
         reached = planned.head().orElseThrow();
         isUpsert = KeyColumns.of(real).isPresent();
         draft = DraftTable.emptyCopy(real, id);
-        letters = DraftTable.create(real, LetterLayout.schema(), Map.of(), id + "-letters");
+        letters = DraftTable.create(real, DeadLetterLayout.schema(), Map.of(), id + "-letters");
     }
 
     /** Returns false if it was stopped. */
     boolean build(ColumnSurvey survey, List<ColumnChange> changes, BooleanSupplier isStopped, LongConsumer listener) {
-        retyping = new Retyping(draft, survey, changes, WantedArrangement.of(settings.rows()));
+        retyping = new Retyping(draft, survey, changes, ConfiguredArrangement.of(settings.rows()));
         UpdateProperties properties = draft.table().updateProperties();
         settings.envelopeProperty().forEach(properties::set);
         // The draft counts from zero, and the topic may have deleted the event but not all changes that precede it.
@@ -196,7 +196,7 @@ final class RewriteDraft {
     }
 
     private boolean publish(BooleanSupplier isStopped, LongConsumer listener) {
-        LetterTable letterTable = new LetterTable() {
+        DeadLetterTable letterTable = new DeadLetterTable() {
             @Override
             public Optional<Table> find() {
                 return Optional.of(letters.table());
@@ -266,7 +266,7 @@ final class RewriteDraft {
     private Rows appended(List<FileScanTask> tasks) {
         List<DataFile> files = new ArrayList<>(keptFiles);
         tasks.forEach(task -> files.add(task.file()));
-        return new Rows(files, keptRows, 0, new Places());
+        return new Rows(files, keptRows, 0, new RecordSet());
     }
 
     /** All files of one commit have the same sequence number, so the draft's delete files would not apply to them. */
@@ -280,7 +280,7 @@ final class RewriteDraft {
                         task -> copies.contains(task.file().location())));
         Map<Integer, ProgressChange> kept = new HashMap<>();
         long[] discarded = new long[1];
-        Places promoted = new Places();
+        RecordSet promoted = new RecordSet();
         Map<Integer, PartitionProgress> copied = planned.head().orElseThrow().partitions();
         FileRows.read(table, byOrigin.getOrDefault(true, List.of()), shape.schema(), row -> {
             if (log.wasRead(RowPlace.of(row))) {
@@ -351,8 +351,8 @@ final class RewriteDraft {
         return isUpsert;
     }
 
-    void readLetters(Consumer<Letter> reader) {
-        LetterFilter.ALL.read(letters.table(), reached.topic(), reader);
+    void readLetters(Consumer<DeadLetter> reader) {
+        DeadLetterFilter.ALL.read(letters.table(), reached.topic(), reader);
     }
 
     List<String> oldColumns() {

@@ -14,9 +14,9 @@ import io.freshet.tables.engine.commit.RewriteCommit;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFilter;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.formats.SourceTables;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -37,8 +37,8 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 
 /**
- * Says from where publishing goes on. Ahead: what lies between is left out and counted as skipped. Back: rows and dead letters from there
- * on go, and come again. Used by one thread.
+ * Sets the position from which publishing continues. Seeking forward omits the records in between and counts them as skipped. Seeking
+ * backward removes the rows and dead letters from that position on, and they are republished. Not thread-safe.
  */
 public final class Seek {
     private static final int ATTEMPTS = 5;
@@ -58,7 +58,7 @@ public final class Seek {
      */
     public record Step(long from, long to, long skipped, long again) {}
 
-    public Seek(Table table, LetterTable letters, Randomness randomness) {
+    public Seek(Table table, DeadLetterTable letters, Randomness randomness) {
         this.table = table;
         this.letters = new DeadLetters(letters);
         this.randomness = randomness;
@@ -205,7 +205,7 @@ public final class Seek {
             corrector.settleSoon(new TablePosition(Optional.of(to), null));
             return steps;
         } finally {
-            Leftovers.clear(table, letters.table(), claim);
+            LeftoverFiles.clear(table, letters.table(), claim);
         }
     }
 
@@ -257,7 +257,7 @@ public final class Seek {
         Set<RowPlace> gone = new HashSet<>();
         letters.table().ifPresent(found -> {
             found.refresh();
-            LetterFilter.ALL.read(found, "", letter -> {
+            DeadLetterFilter.ALL.read(found, "", letter -> {
                 if (isGone.test(letter.place())) {
                     gone.add(letter.place());
                 }

@@ -5,14 +5,14 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.Warehouse;
-import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import java.util.Optional;
 import org.apache.iceberg.Table;
 
 /** What can be repaired in the table of one topic. Used by one thread. */
 public final class TableRepair {
     private final Table table;
-    private final LetterTable letters;
+    private final DeadLetterTable letters;
     private final PublishSettings settings;
     private final Randomness randomness;
 
@@ -24,7 +24,7 @@ public final class TableRepair {
         letters = Tables.letters(warehouse, settings.table());
     }
 
-    public LetterTable letters() {
+    public DeadLetterTable letters() {
         return letters;
     }
 

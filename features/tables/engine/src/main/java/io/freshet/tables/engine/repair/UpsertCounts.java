@@ -5,8 +5,8 @@ import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterFilter;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowPlace;
 import java.util.Collection;
@@ -34,9 +34,9 @@ final class UpsertCounts {
     private final Set<RowPlace> selectedLetters = new HashSet<>();
     private final Map<RowPlace, String> unfitLetters = new HashMap<>();
     /** The records in the ranges of a backfill that are not dead letters: those that convert, and those that do not. */
-    private final Places converted = new Places();
+    private final RecordSet converted = new RecordSet();
 
-    private final Places unconverted = new Places();
+    private final RecordSet unconverted = new RecordSet();
     private final Map<Integer, Count> counts = new HashMap<>();
     private final Map<String, Long> keptRows = new HashMap<>();
     private Map<Integer, Replacement.Counted> ranges = Map.of();
@@ -89,7 +89,7 @@ final class UpsertCounts {
     private void readLetters() {
         letters.table().ifPresent(found -> {
             found.refresh();
-            LetterFilter.ALL.read(found, "", letter -> {
+            DeadLetterFilter.ALL.read(found, "", letter -> {
                 RowPlace place = letter.place();
                 if (place.offset() < progress(place.partition()).next()
                         && digests.put(place, letter.digest()) == null) {

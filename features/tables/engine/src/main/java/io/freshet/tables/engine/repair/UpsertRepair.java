@@ -5,19 +5,19 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.commit.Claim;
+import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.DraftTable;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.RewriteCommit;
-import io.freshet.tables.engine.commit.RightOfWay;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.commit.UpsertEffects;
+import io.freshet.tables.engine.deadletters.DeadLetter;
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.Letter;
-import io.freshet.tables.engine.deadletters.LetterFilter;
 import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowKeys;
@@ -63,7 +63,7 @@ final class UpsertRepair implements AutoCloseable {
     private final RepairedRanges ranges;
     private final UpsertCounts counts;
     /** The selected dead letters whose records the topic still has. */
-    private final Places retained = new Places();
+    private final RecordSet retained = new RecordSet();
 
     private TablePosition position;
     private long recordsRead;
@@ -98,7 +98,7 @@ final class UpsertRepair implements AutoCloseable {
     }
 
     /** Empty if it was stopped, or if others have changed the table in another way than publishers do. */
-    Optional<UpsertCounts.Result> replay(LetterFilter filter) {
+    Optional<UpsertCounts.Result> replay(DeadLetterFilter filter) {
         if (!RowKeys.of(table).exists()) {
             select(filter); // letters have no order, and a delete has no key until a write has added the key columns
         }
@@ -111,8 +111,8 @@ final class UpsertRepair implements AutoCloseable {
     }
 
     /** Returns the offset of the first selected dead letter of each partition. */
-    private Map<Integer, Long> select(LetterFilter filter) {
-        List<Letter> some = new ArrayList<>();
+    private Map<Integer, Long> select(DeadLetterFilter filter) {
+        List<DeadLetter> some = new ArrayList<>();
         Map<Integer, Long> starts = new HashMap<>();
         long[] bytes = new long[1];
         letters.table()
@@ -125,12 +125,12 @@ final class UpsertRepair implements AutoCloseable {
                                 + (long) letter.record().serializedValueSize();
                     }
                     if (some.size() == LETTERS_AT_A_TIME || bytes[0] >= LETTER_BYTES_AT_A_TIME) {
-                        select(some.stream().map(Letter::record).toList());
+                        select(some.stream().map(DeadLetter::record).toList());
                         some.clear();
                         bytes[0] = 0;
                     }
                 }));
-        select(some.stream().map(Letter::record).toList());
+        select(some.stream().map(DeadLetter::record).toList());
         return starts;
     }
 
@@ -266,7 +266,7 @@ final class UpsertRepair implements AutoCloseable {
                             "The publisher of " + table.name() + " committed ahead of the repair " + COMMITS
                                     + " times; pause the table with freshet table pause, or select fewer records"));
         } finally {
-            new RightOfWay(table).end();
+            new CommitPriority(table).end();
             if (!mayBeInTable && !mayArrive) {
                 ranges.all().forEach(RepairedKeys::discard);
             }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What operators do with offsets that are published already: read them again, give up some, make rows of dead letters. */
+/** Operator actions on published offsets: reading them again, discarding some, and converting dead letters to rows. */
 @NullMarked
 package io.freshet.tables.engine.repair;
 

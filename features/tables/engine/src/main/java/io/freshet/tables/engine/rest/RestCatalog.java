@@ -63,7 +63,7 @@ public final class RestCatalog {
             Endpoint.V1_REGISTER_TABLE,
             Endpoint.V1_REPORT_METRICS);
 
-    /** What another catalog says of its files, and what is no secret. */
+    /** The file access properties of an external catalog that are not secret. */
     private static final List<String> PLACES =
             List.of(ClientFiles.STORE_URI, "s3.endpoint", "client.region", "s3.path-style-access");
 
@@ -92,7 +92,7 @@ public final class RestCatalog {
         this.clientDefaults.putAll(warehouse.clientProperties());
         if (warehouse.catalog() instanceof RESTCatalog outer) {
             PLACES.forEach(name -> Optional.ofNullable(outer.properties().get(name))
-                    .ifPresent(told -> this.clientDefaults.put(name, told)));
+                    .ifPresent(reported -> this.clientDefaults.put(name, reported)));
         }
         json.setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY);
         json.configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
@@ -124,7 +124,7 @@ public final class RestCatalog {
         return defaults;
     }
 
-    public Reply answer(Request request) {
+    public Reply handle(Request request) {
         try {
             return MetadataMemory.OF_HEAP.limit(() -> toReply(execute(request)));
         } catch (RuntimeException e) {

@@ -19,7 +19,7 @@ import org.apache.iceberg.rest.responses.ErrorResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Errors as Iceberg's REST protocol tells them: clients make the same exceptions of them again. */
+/** Encodes errors for Iceberg's REST protocol, so that clients reconstruct the same exceptions. */
 final class RestErrors {
     private static final Logger LOG = LoggerFactory.getLogger(RestErrors.class);
 
@@ -42,7 +42,7 @@ final class RestErrors {
         }
     }
 
-    /** For a commit, 500 says that it may have been made, 503 that it was not. */
+    /** For a commit, 500 means that it may have been applied, and 503 that it was not. */
     private static int status(RuntimeException error) {
         if (error instanceof NoSuchTableException
                 || error instanceof NoSuchNamespaceException

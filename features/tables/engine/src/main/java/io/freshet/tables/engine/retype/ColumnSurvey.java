@@ -3,19 +3,19 @@ package io.freshet.tables.engine.retype;
 
 import io.freshet.tables.engine.batch.RowBatch;
 import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnRules;
 import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.GrowingTable;
-import io.freshet.tables.engine.columns.OtherNames;
 import io.freshet.tables.engine.commit.DraftTable;
 import io.freshet.tables.engine.commit.Rewrites;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.formats.WiderColumns;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
-import io.freshet.tables.engine.shape.WantedArrangement;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class ColumnSurvey {
             RowLayout layout = RowLayout.of(real);
             Map<String, String> properties = new HashMap<>(real.properties());
             properties.putAll(RowLayout.properties(layout.key(), layout.value()));
-            properties.keySet().removeAll(OtherNames.PROPERTIES);
+            properties.keySet().removeAll(ColumnAliases.PROPERTIES);
             properties.keySet().removeAll(TypeMapping.V2.properties().keySet());
             properties.putAll(mapping.properties());
             if (mapping == TypeMapping.V1) {
@@ -78,9 +78,9 @@ public final class ColumnSurvey {
             return new Side(table, columns, Decoders.of(topic, table, source, () -> true));
         }
 
-        List<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+        List<ConvertedRecord> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
             RowBatch batch = new RowBatch(table, settings, decoders, ID);
-            List<Converted> converted = new ArrayList<>();
+            List<ConvertedRecord> converted = new ArrayList<>();
             batch.convert(records).forEach(converted::add);
             batch.columns().ifPresent(change -> {
                 Transaction transaction = table.newTransaction();
@@ -116,9 +116,9 @@ public final class ColumnSurvey {
         ColumnSurvey survey = new ColumnSurvey(table, settings, settings);
         if (TypeMapping.of(table) == TypeMapping.V2) {
             GrowingTable declared =
-                    new GrowingTable(table, new WantedArrangement(List.of(), List.of(), settings.columnTypes()));
-            survey.wider =
-                    new WiderColumns(declared, WantedArrangement.of(settings).timeColumns(), survey.after.decoders());
+                    new GrowingTable(table, new ConfiguredArrangement(List.of(), List.of(), settings.columnTypes()));
+            survey.wider = new WiderColumns(
+                    declared, ConfiguredArrangement.of(settings).timeColumns(), survey.after.decoders());
         }
         return survey;
     }
@@ -140,8 +140,8 @@ public final class ColumnSurvey {
             return;
         }
         records.forEach(this::addSchemaOf);
-        List<Converted> old = before.convert(records);
-        List<Converted> right = after.convert(records);
+        List<ConvertedRecord> old = before.convert(records);
+        List<ConvertedRecord> right = after.convert(records);
         for (int i = 0; i < right.size(); i++) {
             Record row = right.get(i).row();
             hasRows |= row != null;

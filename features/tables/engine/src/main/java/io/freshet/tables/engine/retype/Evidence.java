@@ -44,10 +44,10 @@ final class Evidence {
         if (matches.isEmpty() && value instanceof Number && NUMBERS.contains(type.typeId())) {
             return refuted.contains(Conversion.LITERAL) ? null : Conversion.LITERAL.apply(value, type);
         }
-        long most = matches.values().stream().mapToLong(count -> count).max().orElse(0);
+        long max = matches.values().stream().mapToLong(count -> count).max().orElse(0);
         Object result = null;
         for (Map.Entry<Conversion, Long> match : matches.entrySet()) {
-            if (match.getValue() == most) {
+            if (match.getValue() == max) {
                 Object converted = match.getKey().apply(value, type);
                 if (converted == null || (result != null && !result.equals(converted))) {
                     return null;

@@ -2,8 +2,8 @@
 package io.freshet.tables.engine.retype;
 
 import io.freshet.tables.engine.columns.Arrangement;
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.NameTransfer;
-import io.freshet.tables.engine.columns.OtherNames;
 import io.freshet.tables.engine.commit.DraftTable;
 import io.freshet.tables.engine.formats.TypeMapping;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class Retyping {
                 .filter(change -> change.type() != null)
                 .forEach(change -> changes.put(change.field().fieldId(), change));
         Schema after = new Schema(retyped(before.asStruct()).asStructType().fields());
-        OtherNames names = NameTransfer.of(table, after, survey.namesFor(table));
+        ColumnAliases names = NameTransfer.of(table, after, survey.namesFor(table));
         for (Successors next : successors.values()) {
             names = names.withOldValues(
                     after.findField(next.oldId()),

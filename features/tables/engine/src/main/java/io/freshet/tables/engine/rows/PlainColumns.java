@@ -17,7 +17,7 @@ import org.apache.iceberg.types.Types.StructType;
  * writer's CPU and makes the file no smaller.
  */
 final class PlainColumns {
-    /** Fewer rows tell too little. */
+    /** A smaller sample is not representative. */
     private static final int MIN_ROWS = 200;
 
     /** Of 500 values out of 25,000 equally likely ones, this share is different. */

@@ -33,7 +33,7 @@ public final class RowKeys {
     /** The name of the column with the text of the key, unless a field has taken it. */
     public static final String TEXT = "_row_key";
 
-    /** The field that {@link OtherNames} has for that column. A field with the column's name therefore gets another column. */
+    /** The field that {@link ColumnAliases} has for that column. A field with the column's name therefore gets another column. */
     private static final String TEXT_FIELD = "#row key";
 
     private final Schema schema;

@@ -3,14 +3,14 @@ package io.freshet.tables.engine.rows;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.ColumnRules;
 import io.freshet.tables.engine.columns.Columns;
-import io.freshet.tables.engine.columns.OtherNames;
+import io.freshet.tables.engine.columns.RecordErrors;
+import io.freshet.tables.engine.columns.RequiredColumns;
 import io.freshet.tables.engine.columns.RowFiller;
-import io.freshet.tables.engine.columns.Unfit;
 import io.freshet.tables.engine.columns.ValueSchema;
-import io.freshet.tables.engine.columns.Wanted;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -74,7 +74,7 @@ public final class RowLayout {
     private final ColumnRules rules;
     private final RowFiller filler;
 
-    private RowLayout(Schema schema, ColumnFormat key, ColumnFormat value, OtherNames names, ColumnRules rules) {
+    private RowLayout(Schema schema, ColumnFormat key, ColumnFormat value, ColumnAliases names, ColumnRules rules) {
         this.schema = schema;
         this.key = key;
         this.value = value;
@@ -136,7 +136,7 @@ public final class RowLayout {
         ColumnFormat valueFormat = ColumnFormat.valueOf(value);
         boolean hasProtobuf = keyFormat == ColumnFormat.protobuf || valueFormat == ColumnFormat.protobuf;
         return new RowLayout(
-                table.schema(), keyFormat, valueFormat, OtherNames.of(table), ColumnRules.of(table, hasProtobuf));
+                table.schema(), keyFormat, valueFormat, ColumnAliases.of(table), ColumnRules.of(table, hasProtobuf));
     }
 
     /** The layout with other columns; this one if they are the same. INVALID if Iceberg rejects them. */
@@ -147,7 +147,8 @@ public final class RowLayout {
         try {
             return new RowLayout(new Schema(changed.row().fields()), key, value, changed.names(), rules);
         } catch (ValidationException e) {
-            throw Unfit.because("A renamed field would give two columns the same dotted path: " + e.getMessage());
+            throw RecordErrors.because(
+                    "A renamed field would give two columns the same dotted path: " + e.getMessage());
         }
     }
 
@@ -155,7 +156,7 @@ public final class RowLayout {
     public static RowLayout of(Schema schema) {
         requireOrigin(schema);
         return new RowLayout(
-                schema, plainFormat(schema, KEY), plainFormat(schema, VALUE), OtherNames.NONE, ColumnRules.DEFAULT);
+                schema, plainFormat(schema, KEY), plainFormat(schema, VALUE), ColumnAliases.NONE, ColumnRules.DEFAULT);
     }
 
     private static void requireOrigin(Schema schema) {
@@ -213,7 +214,7 @@ public final class RowLayout {
         return filler;
     }
 
-    /** The columns that lead to a field, from the top level down; see {@link OtherNames#find}. */
+    /** The columns that lead to a field, from the top level down; see {@link ColumnAliases#find}. */
     public Optional<List<NestedField>> columnOf(String path) {
         return columns.names().find(columns.row(), path);
     }
@@ -229,20 +230,20 @@ public final class RowLayout {
     }
 
     /** The column for keys of this schema. */
-    public Wanted columnsOfKey(ValueSchema of) {
-        return new Wanted(single(keyName, of.type()), of.sources(), false);
+    public RequiredColumns columnsOfKey(ValueSchema of) {
+        return new RequiredColumns(single(keyName, of.type()), of.sources(), false);
     }
 
     /** The columns for values of this schema. INVALID if they need fields but have none. */
-    public Wanted columnsOfValue(ValueSchema of) {
+    public RequiredColumns columnsOfValue(ValueSchema of) {
         Type type = of.type();
         if (type == null || !value.hasColumns()) {
-            return new Wanted(single(VALUE, type), of.sources(), false);
+            return new RequiredColumns(single(VALUE, type), of.sources(), false);
         }
         if (!type.isStructType()) {
-            throw Unfit.because(NO_FIELDS);
+            throw RecordErrors.because(NO_FIELDS);
         }
-        return new Wanted(type.asStructType(), of.sources(), false);
+        return new RequiredColumns(type.asStructType(), of.sources(), false);
     }
 
     private static StructType single(String name, @Nullable Type type) {
@@ -259,7 +260,7 @@ public final class RowLayout {
                 valueBytes == null ? null : value.convert(valueBytes));
     }
 
-    /** The row of {@code record} with what its key and value say. INVALID if they do not fit. */
+    /** Builds the row of {@code record} from its decoded key and value. Fails with INVALID if they do not fit the table. */
     public Record row(ConsumerRecord<?, ?> record, @Nullable Object decodedKey, @Nullable Object decodedValue) {
         Record from = emptyOrigin.copy();
         from.setField(PARTITION, record.partition());
@@ -279,7 +280,7 @@ public final class RowLayout {
         if (decodedValue instanceof Map<?, ?> fields) {
             return fields;
         }
-        throw Unfit.because(NO_FIELDS);
+        throw RecordErrors.because(NO_FIELDS);
     }
 
     /** Null for a record without one, and where the column cannot count so far. */

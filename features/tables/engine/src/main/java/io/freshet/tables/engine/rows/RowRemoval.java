@@ -19,8 +19,8 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 
 /**
- * Takes rows out of a table: files that hold some of them are written again without them. Nobody sees that before a commit replaces the
- * one by the other. Used by one thread.
+ * Removes rows from a table by rewriting the files that contain them. The change is invisible until a commit replaces the files. Not
+ * thread-safe.
  */
 public final class RowRemoval {
     private final Table table;
@@ -29,7 +29,7 @@ public final class RowRemoval {
     private final List<DataFile> removed = new ArrayList<>();
     private List<DataFile> kept = List.of();
 
-    /** What is seen of rows that stay although they lie in the same range. */
+    /** Observes rows that are retained although they are in the same range. */
     public interface Listener {
         void kept(RowPlace place, long digest);
     }

@@ -31,7 +31,7 @@ public final class RowScan {
         return of(table, Expressions.alwaysTrue(), isCounted);
     }
 
-    /** The same without opening files whose rows all lie before {@code startOffset}, or from {@code endOffset} on. */
+    /** Like the other overload, but skips files whose rows are all before {@code startOffset}, or at or after {@code endOffset}. */
     public static Map<Integer, PartitionRows> of(
             Table table, long startOffset, long endOffset, Predicate<RowPlace> isCounted) {
         String offset = RowLayout.KAFKA + "." + RowLayout.OFFSET;

@@ -6,7 +6,7 @@ import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreAddress;
 import io.freshet.tables.api.ExternalCatalog.Kind;
 import io.freshet.tables.api.TableHost;
-import io.freshet.tables.engine.catalog.OuterCatalog;
+import io.freshet.tables.engine.catalog.ExternalCatalogs;
 import io.freshet.tables.engine.catalog.QuorumCatalog;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.rest.RestCatalog;
@@ -21,7 +21,7 @@ import java.util.Map;
  */
 record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String> clientDefaults)
         implements AutoCloseable {
-    private static final String FOLDER = "/tables";
+    private static final String DIRECTORY = "/tables";
 
     static HostWarehouse open(TableHost host) {
         StoreAddress address = ObjectStores.address(host.warehouse());
@@ -40,9 +40,9 @@ record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String>
                 ObjectStores.open(host.warehouse(), host.meters(), host.clock(), host.scheduler(), host.randomness());
         try {
             StoreFiles files = new StoreFiles(store, address.location(), ClientFiles.reserved(clientDefaults));
-            String location = address.location() + FOLDER;
+            String location = address.location() + DIRECTORY;
             Warehouse warehouse = host.external()
-                    .map(outer -> OuterCatalog.open(outer, files, location, clientDefaults))
+                    .map(outer -> ExternalCatalogs.open(outer, files, location, clientDefaults))
                     .orElseGet(
                             () -> Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness())));
             return new HostWarehouse(warehouse, store, clientDefaults);

@@ -23,7 +23,7 @@ final class IndexRequests {
 
     private static final int PAUSE_FACTOR = 4;
 
-    /** A request that nobody has polled for this long is forgotten, with its result. */
+    /** A request that has not been polled for this long is discarded with its result. */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final BiFunction<TopicTable, IndexAction, IndexStatus> work;

@@ -14,7 +14,7 @@ import io.freshet.tables.engine.cpu.CpuGovernor;
 import io.freshet.tables.engine.cpu.RoundPacing;
 import io.freshet.tables.engine.index.IndexSummary;
 import io.freshet.tables.engine.index.KeyIndexes;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.WriterMemory;
 import io.freshet.tables.engine.split.WriteResult;
 import io.freshet.tables.engine.split.WriteTask;
@@ -27,12 +27,13 @@ import org.apache.iceberg.Table;
 
 /** Writes tables in this process, on the caller's thread. */
 final class LocalWriter implements TableWriter {
-    private static final Upkeep.Limits UPKEEP = new Upkeep.Limits(128L << 20, Duration.ofDays(3));
+    private static final TableMaintenance.Limits MAINTENANCE =
+            new TableMaintenance.Limits(128L << 20, Duration.ofDays(3));
 
     private final TableHost host;
     private final Warehouse warehouse;
     private final LogPool logs;
-    private final Upkeep upkeep;
+    private final TableMaintenance maintenance;
     private final KeyIndexes indexes;
     private final CpuGovernor governor;
     private final RoundPacing pacing;
@@ -43,7 +44,7 @@ final class LocalWriter implements TableWriter {
         this.logs = new LogPool(host.clients(), 2 * host.writerSlots());
         this.governor = new CpuGovernor(host.writerCpuPercent(), host.clock());
         this.pacing = new RoundPacing(governor, host.clock());
-        this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
+        this.maintenance = new TableMaintenance(host.clock(), host.randomness(), MAINTENANCE);
         this.indexes = KeyIndexes.in(host.scratch().resolve("keys"), host.clock());
     }
 
@@ -54,12 +55,12 @@ final class LocalWriter implements TableWriter {
     }
 
     private void publishRound(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
-        Warehouse making = warehouse
+        Warehouse creating = warehouse
                 .forTopic(topic)
-                .makingTablesWhile(
+                .creatingTablesWhile(
                         () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
         withLog(topic, log -> {
-            Tables.publish(making, log, settings(topic), new PublisherParts(writers, indexes), isStopped, listener);
+            Tables.publish(creating, log, settings(topic), new PublisherParts(writers, indexes), isStopped, listener);
             return true;
         });
     }
@@ -97,7 +98,7 @@ final class LocalWriter implements TableWriter {
         indexes.cleanUp();
         WriterMemory.divideAmong(host.writerSlots());
         governor.runMaintenance(() -> Tables.maintain(
-                warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
+                warehouse.forTopic(topic), TopicSettings.of(topic).table(), maintenance));
     }
 
     @Override

@@ -8,11 +8,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Kafka clients that rounds take turns with, so that they need not connect anew each time. Safe for use by many threads. */
+/** A pool of Kafka clients, so that rounds do not have to reconnect. Thread-safe. */
 final class LogPool implements AutoCloseable {
     /**
-     * Reads few bytes at a time: many topics are published in the memory of a server that has other work, and producers wait while an event
-     * loop collects the batches of an answer.
+     * Fetches are small, because many topics are published in the memory of a server that has other work, and because producers wait while
+     * an event loop collects the batches of a response.
      */
     private static final Map<String, String> READING = Map.of(
             "client.id", "freshet-tables",
@@ -31,7 +31,7 @@ final class LogPool implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Whoever takes a log gives it back, or closes it if it has failed. */
+    /** The caller must return the log to the pool, or close it after a failure. */
     ConsumerLog take(String topic) {
         ConsumerLog known;
         synchronized (this) {

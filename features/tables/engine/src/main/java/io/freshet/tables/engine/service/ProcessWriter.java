@@ -45,7 +45,7 @@ final class ProcessWriter implements TableWriter {
     private static final Set<Integer> ORDERLY_EXITS = Set.of(0, 130, 143);
 
     private final TableHost host;
-    private final WriterHost answers;
+    private final WriterHost writerHost;
     private final BooleanSupplier hasTables;
     private final boolean isIsolated;
     private final Cancellable idleCheck;
@@ -63,7 +63,7 @@ final class ProcessWriter implements TableWriter {
         this.isIsolated = isIsolated;
         this.hasTables = hasTables;
         this.host = host;
-        this.answers = new WriterHost(host);
+        this.writerHost = new WriterHost(host);
         this.idleCheck = host.scheduler().scheduleRepeatedly(IDLE_CHECK_MS, this::endIfIdle);
         this.silenceCheck = host.scheduler().scheduleRepeatedly(SILENCE_CHECK_MS, this::killIfSilent);
     }
@@ -72,7 +72,7 @@ final class ProcessWriter implements TableWriter {
     public void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
         Child used = running();
         try {
-            answers.during(writers, isStopped, listener, round -> {
+            writerHost.during(writers, isStopped, listener, round -> {
                 used.writer.publish(topic, round);
                 return true;
             });
@@ -90,7 +90,7 @@ final class ProcessWriter implements TableWriter {
     public WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
         Child used = running();
         try {
-            return answers.during(
+            return writerHost.during(
                     Writers.NONE, mustFinish, commit -> {}, round -> used.writer.write(topic, task, round));
         } catch (FreshetException e) {
             throw used.calls.hasEnded() ? exited(used.process, e) : e;
@@ -125,7 +125,7 @@ final class ProcessWriter implements TableWriter {
     private Optional<Process> silentFor(Duration time) {
         return Optional.ofNullable(child)
                 .filter(known ->
-                        !known.calls.hasEnded() && answers.sinceHeartbeat().compareTo(time) >= 0)
+                        !known.calls.hasEnded() && writerHost.sinceHeartbeat().compareTo(time) >= 0)
                 .map(Child::process);
     }
 
@@ -153,7 +153,7 @@ final class ProcessWriter implements TableWriter {
 
     private Child start() {
         Process process = BackgroundJvm.start(WriterMain.class, !isIsolated);
-        answers.heartbeat();
+        writerHost.heartbeat();
         PipeCalls calls = new PipeCalls(NAME, process.getInputStream(), process.getOutputStream());
         Child started = new Child(process, calls, calls.remote(WriterCalls.OfWriter.class));
         child = started;
@@ -182,7 +182,7 @@ final class ProcessWriter implements TableWriter {
 
     private void serve(Child served) {
         try {
-            served.calls.serve(WriterCalls.OfServer.class, answers);
+            served.calls.serve(WriterCalls.OfServer.class, writerHost);
         } finally {
             end(served.process);
         }

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All tables of one server: begins their rounds, and answers questions about any table of the cluster. */
+/** Schedules the rounds of this server's tables, and serves queries about any table in the cluster. */
 final class TablePublishers implements TableService {
     private static final Logger LOG = LoggerFactory.getLogger(TablePublishers.class);
 
@@ -53,18 +53,18 @@ final class TablePublishers implements TableService {
     private static final int RETRY_THREADS = 3;
     private static final long CHECK_MS = 1_000;
     private static final int MAX_TOPICS = 100_000;
-    private static final int QUESTION_THREADS = 4;
-    private static final int MAX_QUESTIONS = 256;
+    private static final int REQUEST_THREADS = 4;
+    private static final int MAX_REQUESTS = 256;
 
     private static final Duration LAST_COMMITS = Duration.ofSeconds(8);
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
+    private static final Duration LAST_RESPONSES = Duration.ofSeconds(2);
 
     private final TableHost host;
     private final long maintenanceIntervalMs;
     private final HostWarehouse tables;
     private final FollowedTopic.Parts parts;
     private final TableQueries queries;
-    private final TableLook look;
+    private final TableInspector inspector;
     private final RestCatalog rest;
     private final IndexRequests indexRequests;
     private final ExecutorService indexScans = Threads.pool("freshet-table-index", 1, 1);
@@ -73,11 +73,12 @@ final class TablePublishers implements TableService {
     private final WriterTasks tasks;
     private final List<Meter> slotMeters;
     private final Optional<Lineage> lineage;
-    private final ExecutorService questions = Threads.pool("freshet-table-catalog", QUESTION_THREADS, MAX_QUESTIONS);
+    private final ExecutorService requestExecutor =
+            Threads.pool("freshet-table-catalog", REQUEST_THREADS, MAX_REQUESTS);
     private final ExecutorService upkeeps = Threads.pool("freshet-table-upkeep", 1, MAX_TOPICS);
 
     private final ExecutorService reports = Threads.pool("freshet-table-status", 1, 1);
-    private final ExecutorService listings = Threads.pool("freshet-table-list", 1, MAX_QUESTIONS);
+    private final ExecutorService listings = Threads.pool("freshet-table-list", 1, MAX_REQUESTS);
     private final ProblemReporter reporter;
     private final Cancellable checks;
     private final RoundSchedule schedule;
@@ -120,7 +121,7 @@ final class TablePublishers implements TableService {
         RoundQueue isolated = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         schedule = new RoundSchedule(healthy, failing, isolated, cluster, host.scheduler());
         lineage = host.lineage().map(settings -> new Lineage(settings, host, warehouse));
-        look = new TableLook(warehouse);
+        inspector = new TableInspector(warehouse);
         indexRequests = new IndexRequests(this::onIndex, indexScans, host.clock());
         rest = new RestCatalog(warehouse, tables.clientDefaults());
         checks = host.scheduler().scheduleRepeatedly(CHECK_MS, this::check);
@@ -208,21 +209,21 @@ final class TablePublishers implements TableService {
         });
     }
 
-    /** Iceberg looks for classes by the thread's loader, which else is that of whoever made the thread. */
+    /** Iceberg uses the context class loader, which a thread otherwise inherits from its creator. */
     static void useOwnLibraries() {
         Thread.currentThread().setContextClassLoader(TablePublishers.class.getClassLoader());
     }
 
     @Override
     public CompletableFuture<Map<Integer, Long>> publishedOffsets(TopicTable topic) {
-        return ask(() -> queries.publishedOffsets(topic));
+        return query(() -> queries.publishedOffsets(topic));
     }
 
     @Override
     public CompletableFuture<List<TableState>> states(List<TopicTable> topics) {
         TableListing listing = new TableListing(topics, host.scheduler());
         CompletableFuture<List<TableState>> read = listing.start();
-        ask(() -> {
+        query(() -> {
                     listing.read(queries::state);
                     return true;
                 })
@@ -232,7 +233,7 @@ final class TablePublishers implements TableService {
 
     @Override
     public CompletableFuture<TableDetails> details(TopicTable topic) {
-        return ask(() -> look.details(topic));
+        return query(() -> inspector.details(topic));
     }
 
     @Override
@@ -241,7 +242,7 @@ final class TablePublishers implements TableService {
         List<RegisteredSchema.Reference> used = references.entrySet().stream()
                 .map(reference -> new RegisteredSchema.Reference(reference.getKey(), reference.getValue()))
                 .toList();
-        return ask(() -> look.rejection(topic, isKey, new RegisteredSchema(type, text, used)));
+        return query(() -> inspector.rejection(topic, isKey, new RegisteredSchema(type, text, used)));
     }
 
     @Override
@@ -257,25 +258,25 @@ final class TablePublishers implements TableService {
     }
 
     @Override
-    public CompletableFuture<Reply> answer(Request request) {
-        return ask(() -> rest.answer(request));
+    public CompletableFuture<Reply> handle(Request request) {
+        return query(() -> rest.handle(request));
     }
 
-    private <T> CompletableFuture<T> ask(Supplier<T> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+    private <T> CompletableFuture<T> query(Supplier<T> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
         try {
-            questions.execute(() -> {
+            requestExecutor.execute(() -> {
                 useOwnLibraries();
                 try {
-                    answer.complete(MetadataMemory.OF_HEAP.limit(question));
+                    response.complete(MetadataMemory.OF_HEAP.limit(request));
                 } catch (RuntimeException | Error e) {
-                    answer.completeExceptionally(CatalogErrors.of(e));
+                    response.completeExceptionally(CatalogErrors.of(e));
                 }
             });
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(FreshetException.of(e));
+            response.completeExceptionally(FreshetException.of(e));
         }
-        return answer;
+        return response;
     }
 
     @Override
@@ -292,8 +293,8 @@ final class TablePublishers implements TableService {
         Threads.stop(reports, Duration.ZERO);
         Threads.stop(listings, Duration.ZERO);
         Threads.stop(indexScans, Duration.ZERO);
-        Threads.stop(questions, LAST_ANSWERS);
-        Threads.stop(upkeeps, Duration.ZERO); // what it has not committed are files that nobody knows
+        Threads.stop(requestExecutor, LAST_RESPONSES);
+        Threads.stop(upkeeps, Duration.ZERO); // uncommitted work only leaves orphan files
         synchronized (this) {
             followed.values().forEach(FollowedTopic::close);
             followed.clear();

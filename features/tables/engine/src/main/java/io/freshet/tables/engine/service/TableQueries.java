@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 
-/** What tables say about themselves. Calls block; safe for use by many threads. */
+/** Reads status information from tables. Blocking and thread-safe. */
 final class TableQueries {
     private final Warehouse warehouse;
     private final TableProblems problems;
@@ -86,7 +86,7 @@ final class TableQueries {
         return (letters == 1 ? "1 record is a dead letter" : letters + " records are dead letters")
                 + ". freshet table dlq list shows the reasons, dlq replay retries the records, and dlq discard removes them."
                 + " If the type of a column has changed in their schema, run: "
-                + TableLook.rewriteCommand(topic, TopicSettings.of(topic).rows());
+                + TableInspector.rewriteCommand(topic, TopicSettings.of(topic).rows());
     }
 
     private static Optional<TableProblem> problem(TopicTable topic, Map<String, TableProblem> reported) {

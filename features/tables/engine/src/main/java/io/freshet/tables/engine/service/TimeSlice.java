@@ -7,11 +7,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a long round when other tables wait for its thread: one that is far behind, or waits for its schema registry. The time counts
- * from the first question, so that a table that is slow to open still gets on. Safe for use by many threads.
+ * Ends a long round, such as one that is far behind or waiting for its schema registry, when other tables are waiting for its thread. The
+ * slice starts at the first check, so that a table that is slow to open still makes progress. Thread-safe.
  */
 final class TimeSlice {
-    /** Longer than a publisher waits for a correction: else it would never give up on one that has died. */
+    /** Longer than a publisher's timeout for a correction. Otherwise it would never stop waiting for one that has died. */
     private static final long LENGTH_NANOS = TimeUnit.SECONDS.toNanos(25);
 
     private final Clock clock;
@@ -33,7 +33,7 @@ final class TimeSlice {
         return isOver;
     }
 
-    /** Whether the round was told to end. */
+    /** Whether the round was asked to end early. */
     synchronized boolean wasCutShort() {
         return isOver;
     }

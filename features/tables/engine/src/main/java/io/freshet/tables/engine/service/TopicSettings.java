@@ -11,7 +11,7 @@ import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.writers.WriterCount;
 import java.util.Map;
 
-/** What a topic says about its table, besides how its records become rows. */
+/** A topic's table settings, other than those for converting records to rows. */
 public final class TopicSettings {
     static final String NAMESPACE = "table.namespace";
     static final String NAME = "table.name";

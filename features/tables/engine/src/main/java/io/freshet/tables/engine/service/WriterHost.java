@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/** The server's answers to the process that writes its tables. Safe for use by many threads. */
+/** Handles the calls that the table writer process makes to the server. Thread-safe. */
 final class WriterHost implements WriterCalls.OfServer {
     /** One that the server does not wait for any longer. */
     private static final Round ABANDONED =

@@ -134,7 +134,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
     /** Used by the thread that publishes. */
     private final class Round implements CommitListener {
         private final long number;
-        private long askedNanos = clock.nanoTime() - ASK_NANOS;
+        private long requestedNanos = clock.nanoTime() - ASK_NANOS;
         private boolean isStopped;
 
         Round(long number) {
@@ -142,8 +142,8 @@ public final class WriterMain implements WriterCalls.OfWriter {
         }
 
         boolean isStopped() {
-            if (clock.nanoTime() - askedNanos >= ASK_NANOS) {
-                askedNanos = clock.nanoTime();
+            if (clock.nanoTime() - requestedNanos >= ASK_NANOS) {
+                requestedNanos = clock.nanoTime();
                 isStopped = server.isStopped(number);
             }
             return isStopped;

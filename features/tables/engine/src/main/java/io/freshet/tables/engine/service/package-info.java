@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables that a server makes by itself: which topics, when, by which threads, and what others ask about them. Rounds run on a few threads
- * for all topics; questions have threads of their own.
+ * The service that maintains tables automatically in a server: topic selection, scheduling, threads and status queries. The rounds of all
+ * topics share a few threads, and queries use separate threads.
  */
 @NullMarked
 package io.freshet.tables.engine.service;

@@ -3,7 +3,7 @@ package io.freshet.tables.engine.settings;
 
 /** What becomes of a record that does not fit into the table. */
 public enum BadRecords {
-    /** Publishing stops there and says why. */
+    /** Publishing stops at the record and reports the reason. */
     halt,
     /** It is counted and left out. */
     skip,

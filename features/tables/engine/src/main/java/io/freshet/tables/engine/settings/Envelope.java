@@ -19,7 +19,7 @@ public enum Envelope {
             case "connect", "kafkaconnect" -> connect;
             case "debezium" -> debezium;
             case "debeziumunwrapped", "unwrapped" -> debezium_unwrapped;
-            default -> throw setting.refused("it must be one of none, connect, debezium, debezium-unwrapped");
+            default -> throw setting.rejected("it must be one of none, connect, debezium, debezium-unwrapped");
         };
     }
 }

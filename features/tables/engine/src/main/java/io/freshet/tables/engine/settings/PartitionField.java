@@ -52,12 +52,12 @@ public record PartitionField(Transform transform, String column, int width) {
         }
         Matcher call = CALL.matcher(part);
         if (!call.matches()) {
-            throw setting.refused("'" + part + "' is not a valid partition field" + HELP);
+            throw setting.rejected("'" + part + "' is not a valid partition field" + HELP);
         }
         Transform transform = setting.oneOf(Transform.class, call.group(1));
         int width = call.group(2) == null ? 0 : Integer.parseInt(call.group(2));
         if (transform.hasWidth() != width > 0) {
-            throw setting.refused("'" + part + "' "
+            throw setting.rejected("'" + part + "' "
                     + (transform.hasWidth() ? "requires a positive number before the column" : "does not take a number")
                     + HELP);
         }

@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * How a topic's records become rows.
+ * Settings for converting a topic's records to rows.
  *
- * @param keyFormat empty: as the table has it, {@link #newKeyFormat} if it is new; likewise {@code valueFormat}
- * @param keyColumns that tell rows apart in mode upsert; empty: the record's key does
- * @param deletes of an upsert table; empty: as the table has them
- * @param columnTypes empty: as the table has them
- * @param lag new records are to be seen after at most this time
+ * @param keyFormat if empty, the table's format, or {@link #newKeyFormat} for a new table; likewise {@code valueFormat}
+ * @param keyColumns the columns that identify a row in upsert mode; if empty, the record's key is used
+ * @param deletes for an upsert table; if empty, the table's setting is used
+ * @param columnTypes if empty, the table's setting is used
+ * @param lag the target for the maximum time until new records are visible
  */
 public record RowSettings(
         Optional<ColumnFormat> keyFormat,
@@ -142,7 +142,7 @@ public record RowSettings(
         List<String> columns =
                 Arrays.stream(setting.text().split(",", -1)).map(String::strip).toList();
         if (columns.contains("") || new TreeSet<>(columns).size() < columns.size()) {
-            throw setting.refused("it must be a comma-separated list of distinct column names");
+            throw setting.rejected("it must be a comma-separated list of distinct column names");
         }
         return columns;
     }
@@ -151,23 +151,23 @@ public record RowSettings(
         try {
             return DeclaredTypes.parse(setting.text());
         } catch (FreshetException e) {
-            throw setting.refused(String.valueOf(e.getMessage()));
+            throw setting.rejected(String.valueOf(e.getMessage()));
         }
     }
 
     private void requireFitting() {
         boolean hasColumns = valueFormat.map(ColumnFormat::hasColumns).orElse(true);
         if (!hasColumns && envelope != Envelope.none) {
-            throw refused(ENVELOPE + " requires structured values; set " + VALUE_FORMAT
+            throw rejected(ENVELOPE + " requires structured values; set " + VALUE_FORMAT
                     + " to json, avro or protobuf, not to " + valueFormat.get());
         }
         if (mode == TableMode.append && (!keyColumns.isEmpty() || deletes.isPresent())) {
-            throw refused((keyColumns.isEmpty() ? DELETES : KEY_COLUMNS) + " applies only to upsert tables; set " + MODE
-                    + " to upsert");
+            throw rejected((keyColumns.isEmpty() ? DELETES : KEY_COLUMNS) + " applies only to upsert tables; set "
+                    + MODE + " to upsert");
         }
     }
 
-    private static FreshetException refused(String why) {
+    private static FreshetException rejected(String why) {
         return new FreshetException(ErrorKind.INVALID, why);
     }
 

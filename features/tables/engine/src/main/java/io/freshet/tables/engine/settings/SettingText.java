@@ -6,9 +6,9 @@ import io.freshet.common.FreshetException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** A setting as it was written; refusals name it. */
+/** An unparsed setting. Validation errors include its name. */
 record SettingText(String name, String text) {
-    FreshetException refused(String why) {
+    FreshetException rejected(String why) {
         return new FreshetException(ErrorKind.INVALID, name + " is '" + text + "': " + why);
     }
 
@@ -23,7 +23,7 @@ record SettingText(String name, String text) {
             }
         }
         String names = Arrays.stream(type.getEnumConstants()).map(Enum::name).collect(Collectors.joining(", "));
-        throw refused((word.equals(text) ? "it" : "'" + word + "'") + " must be one of " + names);
+        throw rejected((word.equals(text) ? "it" : "'" + word + "'") + " must be one of " + names);
     }
 
     long number(long min, long max) {
@@ -33,8 +33,8 @@ record SettingText(String name, String text) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // The same refusal as for one that is out of bounds.
+            // Rejected with the same error as an out-of-range value.
         }
-        throw refused("it must be an integer from " + min + " to " + max);
+        throw rejected("it must be an integer from " + min + " to " + max);
     }
 }

@@ -17,7 +17,7 @@ public record SortField(String column, boolean isDescending) {
         for (String part : setting.text().split(",", -1)) {
             Matcher field = FIELD.matcher(part.strip());
             if (!field.matches()) {
-                throw setting.refused("it contains an empty column name; a valid example is created desc, id");
+                throw setting.rejected("it contains an empty column name; a valid example is created desc, id");
             }
             String order = field.group(2) == null ? "asc" : field.group(2).toLowerCase(Locale.ROOT);
             fields.add(new SortField(field.group(1), order.equals("desc")));

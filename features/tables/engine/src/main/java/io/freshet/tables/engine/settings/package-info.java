@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What users say about a table, under the names {@code table.*}, as values that were checked. */
+/** The parsed and validated {@code table.*} settings. */
 @NullMarked
 package io.freshet.tables.engine.settings;
 

@@ -10,8 +10,8 @@ import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.split.WriteResult.Ending;
@@ -44,12 +44,12 @@ public final class PartWriter {
     private static final Duration BASIS_PAUSE = Duration.ofMillis(100);
 
     private final Table table;
-    private final LetterTable letters;
+    private final DeadLetterTable letters;
     private final TopicLog log;
     private final RowSettings settings;
     private final Clock clock;
 
-    public PartWriter(Table table, LetterTable letters, TopicLog log, RowSettings settings, Clock clock) {
+    public PartWriter(Table table, DeadLetterTable letters, TopicLog log, RowSettings settings, Clock clock) {
         this.table = table;
         this.letters = letters;
         this.log = log;

@@ -3,7 +3,7 @@ package io.freshet.tables.engine.split;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.batch.Written;
+import io.freshet.tables.engine.batch.WrittenFiles;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.deadletters.DeadLetters;
@@ -63,7 +63,7 @@ public final class SplitRounds {
      * @param head of the table; empty before its first commit
      * @param from the progress of all partitions
      */
-    public Optional<Written> write(
+    public Optional<WrittenFiles> write(
             Optional<StreamHead> head,
             Map<Integer, PartitionProgress> from,
             Map<Integer, OffsetRange> ranges,
@@ -119,11 +119,11 @@ public final class SplitRounds {
         return lag.compareTo(MIN_LENGTH) < 0 ? MIN_LENGTH : lag;
     }
 
-    private Optional<Written> run(
+    private Optional<WrittenFiles> run(
             Map<Writers.Writer, WriteTask> tasks, Map<Integer, PartitionProgress> from, BooleanSupplier isStopped) {
         Map<Writers.Writer, WriteResult> results =
-                new Gathering(writers, clock, this::drop).run(tasks, length(), isStopped);
-        Assembly assembly = new Assembly(table, deadLetters, from);
+                new WriteResultCollector(writers, clock, this::drop).run(tasks, length(), isStopped);
+        CommitAssembler assembly = new CommitAssembler(table, deadLetters, from);
         tasks.forEach((writer, task) -> {
             WriteResult result = results.get(writer);
             if (result != null) {
@@ -142,11 +142,11 @@ public final class SplitRounds {
         return assembly.writerCount() == 0 ? Optional.empty() : Optional.of(assembly.finish(newId(), isLast));
     }
 
-    private void add(Assembly assembly, Writers.Writer writer, WriteTask task, WriteResult result) {
-        Optional<Assembly.Rejection> rejection = assembly.add(task, result);
+    private void add(CommitAssembler assembly, Writers.Writer writer, WriteTask task, WriteResult result) {
+        Optional<CommitAssembler.Rejection> rejection = assembly.add(task, result);
         rejection.ifPresent(why -> drop(writer, why.reason));
         if (result.ending() == WriteResult.Ending.NEEDS_ALL_PARTITIONS
-                || rejection.equals(Optional.of(Assembly.Rejection.SHARED_KEY))) {
+                || rejection.equals(Optional.of(CommitAssembler.Rejection.SHARED_KEY))) {
             handBack(true);
         } else if (result.ending() == WriteResult.Ending.NEEDS_COMMITTER) {
             handBack(false);

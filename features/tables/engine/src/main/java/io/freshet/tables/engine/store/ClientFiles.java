@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Files of tables for a client of their catalog, which hears from it what store they are in. Files elsewhere in S3, and all that the catalog
  * gives credentials for, are reached by Iceberg's own client. Iceberg makes it by its name, and gives it the catalog's properties.
  */
-public final class ClientFiles implements SupportsPrefixOperations, SupportsStorageCredentials {
+public class ClientFiles implements SupportsPrefixOperations, SupportsStorageCredentials {
     /** The property that names the store, as {@code storage.uri} does. */
     public static final String STORE_URI = "freshet.store.uri";
 
@@ -39,7 +39,7 @@ public final class ClientFiles implements SupportsPrefixOperations, SupportsStor
     /** Begins the names of the properties with the locations of the cluster's WAL stores. */
     private static final String WAL_LOCATION = STORAGE_LOCATION + ".wal.";
 
-    /** Begins the names of properties that hold if the catalog says nothing of them. */
+    /** The prefix of default properties, which apply unless the catalog sets them. */
     public static final String USUAL = "freshet.usual.";
 
     private static final long serialVersionUID = 1L;

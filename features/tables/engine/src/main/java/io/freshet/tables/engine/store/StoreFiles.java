@@ -60,19 +60,19 @@ public final class StoreFiles implements DelegateFileIO {
     public void deleteFiles(Iterable<String> locations) {
         List<String> keys = new ArrayList<>();
         locations.forEach(location -> keys.add(key(reserved.requireOutside(location))));
-        Map<String, String> failed = Answers.of(store.delete(keys)).failed();
+        Map<String, String> failed = StoreFutures.of(store.delete(keys)).failed();
         if (!failed.isEmpty()) {
             throw new BulkDeletionFailureException(failed.size());
         }
     }
 
-    /** Every file below {@code prefix}, which is a folder. */
+    /** Lists every file under the directory {@code prefix}. */
     @Override
     public Iterable<FileInfo> listPrefix(String prefix) {
-        String folder = key(reserved.requireOutside(TableFiles.withSlash(prefix)));
+        String directory = key(reserved.requireOutside(TableFiles.withSlash(prefix)));
         List<FileInfo> found = new ArrayList<>();
         for (ScanPosition position = ScanPosition.after(""); position != null; ) {
-            ScanPage page = Answers.of(store.scan(folder, position));
+            ScanPage page = StoreFutures.of(store.scan(directory, position));
             for (ObjectStat file : page.objects()) {
                 found.add(new FileInfo(address + "/" + file.key(), file.sizeBytes(), file.modifiedAtMs()));
             }

@@ -36,7 +36,7 @@ final class StoredInput implements InputFile {
     @Override
     public long getLength() {
         if (sizeBytes == UNKNOWN) {
-            sizeBytes = Answers.of(store.stat(key))
+            sizeBytes = StoreFutures.of(store.stat(key))
                     .map(ObjectStat::sizeBytes)
                     .orElseThrow(() -> new NotFoundException("File does not exist: %s", location));
         }
@@ -62,7 +62,7 @@ final class StoredInput implements InputFile {
 
     @Override
     public boolean exists() {
-        Optional<ObjectStat> found = Answers.of(store.stat(key));
+        Optional<ObjectStat> found = StoreFutures.of(store.stat(key));
         return found.isPresent();
     }
 
@@ -126,7 +126,7 @@ final class StoredInput implements InputFile {
             }
             ByteBuffer next = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, endPosition - position));
             try {
-                Answers.of(store.read(key, position, next));
+                StoreFutures.of(store.read(key, position, next));
             } catch (FreshetException e) {
                 if (e.kind() == ErrorKind.MISSING) {
                     throw new NotFoundException(e, "File does not exist: %s", location);

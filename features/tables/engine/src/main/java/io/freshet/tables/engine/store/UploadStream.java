@@ -12,17 +12,17 @@ import org.apache.iceberg.io.PositionOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an object while it is made: what does not fit into one piece goes up piece by piece, and the writer waits for a slow store. Used
- * by one thread; the store asks for pieces on its own.
+ * Streams an object to the store. Data that exceeds one chunk is uploaded chunk by chunk, and a slow store blocks the writer. Written by
+ * one thread; the store requests chunks on its own threads.
  */
 final class UploadStream extends PositionOutputStream {
     private static final int FIRST_BYTES = 64 << 10;
-    private static final int PIECE_BYTES = 4 << 20;
+    private static final int CHUNK_BYTES = 4 << 20;
 
     private final ObjectStore store;
     private final String key;
-    private final Pieces pieces = new Pieces();
-    private byte[] piece = new byte[FIRST_BYTES];
+    private final Chunks chunks = new Chunks();
+    private byte[] chunk = new byte[FIRST_BYTES];
     private int filled;
     private long position;
     private @Nullable CompletableFuture<Void> upload;
@@ -48,32 +48,32 @@ final class UploadStream extends PositionOutputStream {
         int done = 0;
         while (done < length) {
             int count = Math.min(room(length - done), length - done);
-            System.arraycopy(from, start + done, piece, filled, count);
+            System.arraycopy(from, start + done, chunk, filled, count);
             filled += count;
             done += count;
         }
         position += length;
     }
 
-    /** Free bytes in the piece, at least one. */
+    /** The free bytes in the current chunk; at least one. */
     private int room(int wanted) throws IOException {
-        if (filled + wanted > piece.length && piece.length < PIECE_BYTES) {
-            int size = Math.max(2 * piece.length, filled + Math.min(wanted, PIECE_BYTES));
-            piece = Arrays.copyOf(piece, Math.min(PIECE_BYTES, size));
+        if (filled + wanted > chunk.length && chunk.length < CHUNK_BYTES) {
+            int size = Math.max(2 * chunk.length, filled + Math.min(wanted, CHUNK_BYTES));
+            chunk = Arrays.copyOf(chunk, Math.min(CHUNK_BYTES, size));
         }
-        if (filled == piece.length) {
+        if (filled == chunk.length) {
             if (upload == null) {
-                upload = store.putPieces(key, pieces::next);
-                upload.whenComplete((done, error) -> pieces.end());
+                upload = store.putChunks(key, chunks::next);
+                upload.whenComplete((done, error) -> chunks.end());
             }
             handOver();
-            piece = new byte[PIECE_BYTES];
+            chunk = new byte[CHUNK_BYTES];
         }
-        return piece.length - filled;
+        return chunk.length - filled;
     }
 
     private void handOver() throws IOException {
-        if (!pieces.hand(List.of(ByteBuffer.wrap(piece, 0, filled))) && upload != null) {
+        if (!chunks.hand(List.of(ByteBuffer.wrap(chunk, 0, filled))) && upload != null) {
             await(upload);
         }
         filled = 0;
@@ -86,28 +86,28 @@ final class UploadStream extends PositionOutputStream {
         }
         isClosed = true;
         if (upload == null) {
-            await(store.put(key, List.of(ByteBuffer.wrap(piece, 0, filled))));
+            await(store.put(key, List.of(ByteBuffer.wrap(chunk, 0, filled))));
             return;
         }
         if (filled > 0) {
             handOver();
         }
-        pieces.hand(List.of());
+        chunks.hand(List.of());
         await(upload);
     }
 
     private void await(CompletableFuture<Void> written) throws IOException {
         try {
-            Answers.of(written);
+            StoreFutures.of(written);
         } catch (FreshetException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    /** One piece on its way from the writer to the store. */
-    private static final class Pieces {
+    /** Passes one chunk at a time from the writer to the store. */
+    private static final class Chunks {
         private @Nullable List<ByteBuffer> waiting;
-        private @Nullable CompletableFuture<List<ByteBuffer>> asked;
+        private @Nullable CompletableFuture<List<ByteBuffer>> requested;
         private boolean isOver;
 
         synchronized CompletableFuture<List<ByteBuffer>> next() {
@@ -117,8 +117,8 @@ final class UploadStream extends PositionOutputStream {
                 notifyAll();
                 return given;
             }
-            asked = new CompletableFuture<>();
-            return asked;
+            requested = new CompletableFuture<>();
+            return requested;
         }
 
         /** Returns when the store has room for it; false if the upload is over and will take nothing any more. */
@@ -136,8 +136,8 @@ final class UploadStream extends PositionOutputStream {
                 if (isOver) {
                     return false;
                 }
-                taker = asked;
-                asked = null;
+                taker = requested;
+                requested = null;
                 if (taker == null) {
                     waiting = next;
                 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** A topic through Kafka's clients. It belongs to no group: the table remembers the offsets. */
 public final class ConsumerLog implements TopicLog {
     /** The least that Kafka's client takes: its default for one request. */
-    private static final String ANSWER_TIMEOUT_MS = "30000";
+    private static final String RESPONSE_TIMEOUT_MS = "30000";
 
     /** Kafka's default. */
     private static final int RECORDS_PER_POLL = 500;
@@ -84,7 +84,7 @@ public final class ConsumerLog implements TopicLog {
         Admin admin;
         try {
             Map<String, Object> adminSettings = new HashMap<>(clientSettings);
-            adminSettings.putIfAbsent("default.api.timeout.ms", ANSWER_TIMEOUT_MS);
+            adminSettings.putIfAbsent("default.api.timeout.ms", RESPONSE_TIMEOUT_MS);
             admin = Admin.create(adminSettings);
         } catch (KafkaException e) {
             throw failed("Failed to create the Kafka client", e);

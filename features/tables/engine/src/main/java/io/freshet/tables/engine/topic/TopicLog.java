@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The committed records of one topic. Used by one thread; errors are FreshetExceptions. */
 public interface TopicLog extends AutoCloseable {
-    /** Which topic it is, as the cluster says now. */
+    /** The topic's current identity in the cluster. */
     TopicIdentity identity();
 
     /**
@@ -66,9 +66,9 @@ public interface TopicLog extends AutoCloseable {
     @Override
     void close();
 
-    /** A topic of this name that was created anew has another id. */
+    /** A topic that is re-created with the same name has a different ID. */
     record TopicIdentity(String name, String id) {}
 
-    /** Records lie from {@code start} up to, and without, {@code end}. */
+    /** The offsets from {@code start}, inclusive, to {@code end}, exclusive. */
     record OffsetRange(long start, long end) {}
 }

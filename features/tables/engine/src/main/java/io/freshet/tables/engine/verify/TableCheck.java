@@ -8,8 +8,8 @@ import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
-import io.freshet.tables.engine.deadletters.LetterTable;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.PartitionRows;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -34,16 +34,16 @@ import org.apache.iceberg.Table;
  */
 public final class TableCheck {
     private final Table table;
-    private final LetterTable letters;
+    private final DeadLetterTable letters;
     private final String name;
     private final TableRange range;
     private final List<String> findings = new ArrayList<>();
 
-    public TableCheck(Table table, LetterTable letters, String name) {
+    public TableCheck(Table table, DeadLetterTable letters, String name) {
         this(table, letters, name, TableRange.WHOLE);
     }
 
-    public TableCheck(Table table, LetterTable letters, String name, TableRange range) {
+    public TableCheck(Table table, DeadLetterTable letters, String name, TableRange range) {
         this.range = range;
         this.table = table;
         this.letters = letters;
@@ -72,7 +72,7 @@ public final class TableCheck {
         new TreeMap<>(head.partitions()).forEach((partition, progress) -> {
             PartitionRows rows = found.getOrDefault(partition, new PartitionRows());
             found.remove(partition);
-            judge(partition, progress, rows, isUpsert);
+            evaluate(partition, progress, rows, isUpsert);
             partitions.add(new PartitionReport(
                     partition,
                     progress.start(),
@@ -109,8 +109,8 @@ public final class TableCheck {
     }
 
     /**
-     * The dead letters that are there. Handled ones may be deleted, so fewer are no finding; more are, unless they are on their way out:
-     * rows by the newest commit, and letters until somebody writes next.
+     * Scans the existing dead letters. Handled ones may be deleted, so a deficit is not a finding. A surplus is, unless its removal is
+     * pending: records that the latest commit converted to rows remain dead letters until the next write.
      */
     private Map<Integer, PartitionRows> letters(StreamHead whole, StreamHead head, Map<Integer, PartitionRows> rows) {
         Map<Integer, PartitionProgress> counted = head.deadLetterProgress();
@@ -118,11 +118,11 @@ public final class TableCheck {
         if (table == null) {
             return Map.of();
         }
-        boolean isOnItsWay = head.withdrawn().isPresent() && !new DeadLetters(letters).isSettled(whole);
+        boolean isInFlight = head.withdrawn().isPresent() && !new DeadLetters(letters).isSettled(whole);
         Map<Integer, PartitionRows> found = scan(
                 table,
                 head,
-                place -> !isOnItsWay
+                place -> !isInFlight
                         || !rows.getOrDefault(place.partition(), new PartitionRows())
                                 .offsets()
                                 .contains(place.offset()));
@@ -149,7 +149,7 @@ public final class TableCheck {
                         "Nothing has been published to the table " + name + " yet; run freshet table publish first"));
     }
 
-    private void judge(int partition, PartitionProgress progress, PartitionRows rows, boolean isUpsert) {
+    private void evaluate(int partition, PartitionProgress progress, PartitionRows rows, boolean isUpsert) {
         String where = "Partition " + partition + ": ";
         if (rows.duplicates() > 0) {
             findings.add(where + rows.duplicates() + " rows are duplicates");

@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check has found.
+ * The result of a table check.
  *
- * @param snapshotId the one that was read; 0 if there is none
- * @param findings everything that is wrong, for people; none if the table is sound
+ * @param snapshotId the snapshot that was read; 0 if there is none
+ * @param findings a readable description of each problem; empty if the table is intact
  * @param index null if the table does not use a key index
  */
 public record TableReport(

@@ -79,7 +79,7 @@ final class TopicComparison {
         }
     }
 
-    /** A row without a committed record is right if compaction has removed that. Only partitions with such rows are read again to tell. */
+    /** A row without a committed record is valid if log compaction removed the record. Only partitions with such rows are read again. */
     private void findAborted(TopicLog topic, Map<Integer, Long> starts, Map<Integer, Long> ends) {
         Map<Integer, Long> suspect = new HashMap<>(starts);
         suspect.entrySet()
@@ -112,7 +112,7 @@ final class TopicComparison {
         return committed.computeIfAbsent(partition, key -> new OffsetSet());
     }
 
-    /** Records that are in no table and need not be: those that were skipped, and dead letters that somebody has deleted. */
+    /** Counts the records that are legitimately in no table: skipped records and deleted dead letters. */
     private long accountedFor(int partition) {
         PartitionProgress progress = head.partitions().get(partition);
         return progress == null

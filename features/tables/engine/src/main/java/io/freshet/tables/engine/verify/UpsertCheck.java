@@ -8,7 +8,7 @@ import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
-import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.IdentityChange;
 import io.freshet.tables.engine.formats.RowConverter;
@@ -143,7 +143,7 @@ final class UpsertCheck {
         try (KeyGroups groups = new KeyGroups(MAX_KEYS_IN_MEMORY)) {
             readRows(groups);
             topic.ifPresent(log -> readRecords(groups, letters, log, settings));
-            groups.fold(Key::new, Key::add, this::judge);
+            groups.fold(Key::new, Key::add, this::evaluate);
         }
         add(truncated, "rows are from before a TRUNCATE");
         List.of(doubled, missing, outdated, foreign).forEach(finding -> finding.reportTo(findings));
@@ -232,7 +232,7 @@ final class UpsertCheck {
                 settings.envelope() == Envelope.debezium);
         topic.seek(starts);
         while (starts.keySet().stream().anyMatch(partition -> topic.position(partition) < next(partition))) {
-            for (Converted converted : converter.convert(topic.poll(POLL))) {
+            for (ConvertedRecord converted : converter.convert(topic.poll(POLL))) {
                 ConsumerRecord<?, ?> record = converted.record();
                 RowChange change = converted.change();
                 if (record.offset() < next(record.partition())) {
@@ -288,7 +288,7 @@ final class UpsertCheck {
         return progress(partition).next();
     }
 
-    private void judge(String name, Key key) {
+    private void evaluate(String name, Key key) {
         for (long i = 1; i < key.rows; i++) {
             doubled.add(name, requireNonNull(key.olderRow));
         }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 record Reservations(TopicTable topic, WriterBrokers brokers, AvoidedBrokers avoided) {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Asked(int brokerId, List<String> tickets, CompletableFuture<Response> response) {}
+    private record PendingRequest(int brokerId, List<String> tickets, CompletableFuture<Response> response) {}
 
     /** Between 1 and {@code wanted} slots. The first is that of the committer's round. */
     List<Reservation> reserve(Placement placement, int wanted) {
@@ -34,41 +34,42 @@ record Reservations(TopicTable topic, WriterBrokers brokers, AvoidedBrokers avoi
         long beganNanos = brokers.clock().nanoTime();
         while (reserved.size() < wanted && !available.isEmpty() && since(beganNanos) < 2 * TIMEOUT_NANOS) {
             List<Integer> present = reserved.stream().map(Reservation::brokerId).toList();
-            long askedNanos = brokers.clock().nanoTime();
-            for (Asked asked : ask(placement.extend(present, wanted, available))) {
-                List<String> granted = await(asked, TIMEOUT_NANOS - since(askedNanos));
-                granted.forEach(ticket -> reserved.add(new Reservation(asked.brokerId, ticket)));
-                if (granted.size() < asked.tickets.size()) {
-                    available.remove(asked.brokerId);
+            long requestedNanos = brokers.clock().nanoTime();
+            for (PendingRequest requested : request(placement.extend(present, wanted, available))) {
+                List<String> granted = await(requested, TIMEOUT_NANOS - since(requestedNanos));
+                granted.forEach(ticket -> reserved.add(new Reservation(requested.brokerId, ticket)));
+                if (granted.size() < requested.tickets.size()) {
+                    available.remove(requested.brokerId);
                 }
             }
         }
         return reserved;
     }
 
-    private List<Asked> ask(List<Integer> writers) {
+    private List<PendingRequest> request(List<Integer> writers) {
         Map<Integer, List<String>> tickets = new TreeMap<>();
         writers.forEach(broker ->
                 tickets.computeIfAbsent(broker, id -> new ArrayList<>()).add(brokers.newTicket()));
-        List<Asked> asked = new ArrayList<>();
-        tickets.forEach((broker, own) ->
-                asked.add(new Asked(broker, own, brokers.send(broker, Request.of(new Reserve(topic, own))))));
-        return asked;
+        List<PendingRequest> requested = new ArrayList<>();
+        tickets.forEach((broker, own) -> requested.add(
+                new PendingRequest(broker, own, brokers.send(broker, Request.of(new Reserve(topic, own))))));
+        return requested;
     }
 
-    private List<String> await(Asked asked, long timeoutNanos) {
+    private List<String> await(PendingRequest requested, long timeoutNanos) {
         try {
-            return asked.response.get(timeoutNanos, TimeUnit.NANOSECONDS).granted();
+            return requested.response.get(timeoutNanos, TimeUnit.NANOSECONDS).granted();
         } catch (ExecutionException e) {
-            avoided.failed(asked.brokerId, String.valueOf(FreshetException.of(e).getMessage()));
+            avoided.failed(
+                    requested.brokerId, String.valueOf(FreshetException.of(e).getMessage()));
             return List.of();
         } catch (TimeoutException e) {
             avoided.failed(
-                    asked.brokerId, "It did not respond in time, possibly because its table service is starting");
+                    requested.brokerId, "It did not respond in time, possibly because its table service is starting");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        asked.tickets.forEach(ticket -> brokers.cancel(asked.brokerId, ticket));
+        requested.tickets.forEach(ticket -> brokers.cancel(requested.brokerId, ticket));
         return List.of();
     }
 

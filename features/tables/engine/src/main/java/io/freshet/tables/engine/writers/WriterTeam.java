@@ -25,7 +25,8 @@ public final class WriterTeam {
     private boolean isSoloDue;
     private volatile int size = 1;
 
-    public WriterTeam(TopicTable topic, Duration lag, WriterCount.Limits limits, WriterBrokers brokers, WriterMeters meters) {
+    public WriterTeam(
+            TopicTable topic, Duration lag, WriterCount.Limits limits, WriterBrokers brokers, WriterMeters meters) {
         this.topic = topic;
         this.brokers = brokers;
         this.meters = meters;

@@ -10,8 +10,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.freshet.common.runtime.Clock;
 import io.freshet.tables.api.ExternalCatalog;
+import io.freshet.tables.api.ExternalCatalog.Authentication;
 import io.freshet.tables.api.ExternalCatalog.Kind;
-import io.freshet.tables.api.ExternalCatalog.Login;
 import io.freshet.tables.engine.store.ClientFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -108,9 +108,11 @@ public final class ExternalRestServer implements AutoCloseable {
         Kind kind = dialect == CatalogDialect.GLUE
                 ? Kind.glue
                 : dialect == CatalogDialect.S3TABLES ? Kind.s3tables : Kind.rest;
-        Login login = kind != Kind.rest ? Login.sigv4 : validTokens == null ? Login.none : Login.oauth2;
-        return OuterCatalog.rest(
-                new ExternalCatalog(kind, uri(), "", login, "id:secret", "eu-central-1", properties),
+        Authentication authentication = kind != Kind.rest
+                ? Authentication.sigv4
+                : validTokens == null ? Authentication.none : Authentication.oauth2;
+        return ExternalCatalogs.rest(
+                new ExternalCatalog(kind, uri(), "", authentication, "id:secret", "eu-central-1", properties),
                 Map.of(ClientFiles.STORE_URI, store.toUri().toString()),
                 clock);
     }

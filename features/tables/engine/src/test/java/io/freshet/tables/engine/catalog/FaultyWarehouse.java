@@ -30,31 +30,31 @@ public final class FaultyWarehouse {
     }
 
     /** A warehouse whose process dies before its file operation number {@code operations}, from 0. */
-    public static Warehouse dyingAfter(Path folder, int operations) {
+    public static Warehouse dyingAfter(Path directory, int operations) {
         DyingFiles files = new DyingFiles(operations);
-        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> files, null, true));
+        return Warehouse.connect(directory, () -> new JdbcCatalog(ignored -> files, null, true));
     }
 
-    /** A warehouse whose catalog does what it is asked, but whose next answer is lost when {@code isAnswerLost}. */
-    public static Warehouse losingAnswers(Path folder, AtomicBoolean isAnswerLost) {
+    /** A warehouse whose catalog applies each request, but loses the next response if {@code isResponseLost} is set. */
+    public static Warehouse losingResponses(Path directory, AtomicBoolean isResponseLost) {
         return Warehouse.connect(
-                folder,
+                directory,
                 () -> new JdbcCatalog(
-                        ignored -> new LocalFiles(), properties -> new LosingPool(properties, isAnswerLost), true));
+                        ignored -> new LocalFiles(), properties -> new LosingPool(properties, isResponseLost), true));
     }
 
     /** A warehouse with the brokers' own catalog, whose faults are those of {@code entries}. */
-    public static Warehouse of(Path folder, MemoryCatalogStore entries) {
-        return Warehouse.of(new QuorumCatalog(entries, new LocalFiles(), folder.toString(), Randomness.secure()));
+    public static Warehouse of(Path directory, MemoryCatalogStore entries) {
+        return Warehouse.of(new QuorumCatalog(entries, new LocalFiles(), directory.toString(), Randomness.secure()));
     }
 
-    /** A warehouse that tells which files were read. */
-    public static Warehouse noting(Path folder, Collection<String> read) {
-        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> new NotingFiles(read), null, true));
+    /** A warehouse that records which files were read. */
+    public static Warehouse noting(Path directory, Collection<String> read) {
+        return Warehouse.connect(directory, () -> new JdbcCatalog(ignored -> new NotingFiles(read), null, true));
     }
 
     /** A warehouse so slow that {@code meanwhile} happens while each snapshot is written. */
-    public static Warehouse overtaken(Path folder, Runnable meanwhile) {
+    public static Warehouse overtaken(Path directory, Runnable meanwhile) {
         LocalFiles files = new LocalFiles() {
             @Override
             public OutputFile newOutputFile(String location) {
@@ -64,12 +64,12 @@ public final class FaultyWarehouse {
                 return super.newOutputFile(location);
             }
         };
-        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> files, null, true));
+        return Warehouse.connect(directory, () -> new JdbcCatalog(ignored -> files, null, true));
     }
 
     /** A warehouse behind a proxy, which gets each commit and may send it to the catalog, hold it back or fail. */
-    public static Warehouse proxied(Path folder, Consumer<Runnable> proxy) {
-        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true) {
+    public static Warehouse proxied(Path directory, Consumer<Runnable> proxy) {
+        return Warehouse.connect(directory, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true) {
             @Override
             protected TableOperations newTableOps(TableIdentifier name) {
                 return new Proxied(super.newTableOps(name), proxy);
@@ -124,21 +124,21 @@ public final class FaultyWarehouse {
     }
 
     private static final class LosingPool extends JdbcClientPool {
-        private final AtomicBoolean isAnswerLost;
+        private final AtomicBoolean isResponseLost;
 
-        LosingPool(Map<String, String> properties, AtomicBoolean isAnswerLost) {
+        LosingPool(Map<String, String> properties, AtomicBoolean isResponseLost) {
             super(properties.get("uri"), properties);
-            this.isAnswerLost = isAnswerLost;
+            this.isResponseLost = isResponseLost;
         }
 
         @Override
         public <R> R run(Action<R, Connection, SQLException> action) throws SQLException, InterruptedException {
-            R answer = super.run(action);
-            // Only writes answer with a number of rows.
-            if (answer instanceof Integer && isAnswerLost.getAndSet(false)) {
+            R response = super.run(action);
+            // Only writes return a row count.
+            if (response instanceof Integer && isResponseLost.getAndSet(false)) {
                 throw new SQLTransientConnectionException("the answer was lost");
             }
-            return answer;
+            return response;
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The quorum's entries, with its rules, in memory. */
 public final class MemoryCatalogStore implements CatalogStore {
     private final Map<String, String> entries = new TreeMap<>();
-    private boolean isNextAnswerLost;
+    private boolean isNextResponseLost;
     private boolean isNextChangeThrottled;
     private @Nullable Runnable beforeRepeat;
     private @Nullable Runnable beforeChange;
@@ -26,9 +26,9 @@ public final class MemoryCatalogStore implements CatalogStore {
         isNextChangeThrottled = true;
     }
 
-    /** The next change is made, and nobody hears of it. */
-    public synchronized void loseNextAnswer() {
-        isNextAnswerLost = true;
+    /** The next change is applied, but its response is lost. */
+    public synchronized void loseNextResponse() {
+        isNextResponseLost = true;
     }
 
     /** The next change is made, {@code meanwhile} happens, and then the change arrives once more, as after an election. */
@@ -67,8 +67,8 @@ public final class MemoryCatalogStore implements CatalogStore {
                 entries.put(change.name(), change.next());
             }
         });
-        if (isNextAnswerLost) {
-            isNextAnswerLost = false;
+        if (isNextResponseLost) {
+            isNextResponseLost = false;
             throw new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost");
         }
         Runnable meanwhile = beforeRepeat;

@@ -44,7 +44,7 @@ class QuorumCatalogTest {
     private final SchedulerThread scheduler = Threads.scheduler("test");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private ObjectStore store;
     private StoreFiles files;
@@ -52,7 +52,7 @@ class QuorumCatalogTest {
 
     @BeforeEach
     void open() {
-        String uri = folder.toUri().toString();
+        String uri = directory.toUri().toString();
         store = ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
         address = ObjectStores.address(uri).location();
         files = new StoreFiles(store, address);
@@ -77,7 +77,7 @@ class QuorumCatalogTest {
         Table theirs = other.loadTable(ORDERS);
         assertThat(theirs.location())
                 .isEqualTo(mine.location())
-                .startsWith("file://" + folder + "/tables/shop/orders-");
+                .startsWith("file://" + directory + "/tables/shop/orders-");
         var late = theirs.updateProperties().set("b", "2");
         theirs.refresh();
         mine.updateProperties().set("a", "1").commit();
@@ -90,11 +90,11 @@ class QuorumCatalogTest {
     }
 
     @Test
-    void aLostAnswerIsSaidToBeOne() {
+    void aLostResponseIsReportedAsOne() {
         QuorumCatalog catalog = catalog();
         catalog.createNamespace(Namespace.of("shop"));
         Table table = catalog.createTable(ORDERS, SCHEMA);
-        entries.loseNextAnswer();
+        entries.loseNextResponse();
         assertThatThrownBy(() -> table.updateProperties().set("a", "1").commit())
                 .isInstanceOf(CommitStateUnknownException.class);
         assertThat(catalog.loadTable(ORDERS).properties())

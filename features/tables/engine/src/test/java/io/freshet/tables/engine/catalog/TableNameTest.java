@@ -17,7 +17,7 @@ class TableNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "orders", "a.", "a..b", "../a.b", "a.b/c", "a.b c"})
-    void whatCannotBeAFolderIsNoName(String text) {
+    void whatCannotBeADirectoryIsNoName(String text) {
         assertThatThrownBy(() -> TableName.parse(text)).hasMessageContaining("use namespace.table");
     }
 }

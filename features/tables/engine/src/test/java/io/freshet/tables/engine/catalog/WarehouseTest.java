@@ -19,26 +19,26 @@ import org.apache.iceberg.Table;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several writers open one folder's catalog, as several processes do. */
+/** Several writers open the catalog of one directory, as separate processes would. */
 final class WarehouseTest {
     private static final int WRITERS = 4;
     private static final int NAMESPACES = 20;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void writersThatMakeTheSameTableAtTheSameMomentShareIt() throws Exception {
+    void writersThatCreateTheSameTableAtTheSameMomentShareIt() throws Exception {
         CyclicBarrier together = new CyclicBarrier(WRITERS);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try {
-            List<Future<List<String>>> made = new ArrayList<>();
+            List<Future<List<String>>> created = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
-                made.add(threads.submit(() -> tables(together)));
+                created.add(threads.submit(() -> tables(together)));
             }
-            List<String> first = made.get(0).get();
+            List<String> first = created.get(0).get();
             assertThat(first).hasSize(NAMESPACES).doesNotHaveDuplicates();
-            for (Future<List<String>> tables : made) {
+            for (Future<List<String>> tables : created) {
                 assertThat(tables.get()).isEqualTo(first);
             }
         } finally {
@@ -52,8 +52,8 @@ final class WarehouseTest {
         TableName name = TableName.parse("topics.orders");
         for (int looks = 0; looks < 2; looks++) {
             AtomicInteger left = new AtomicInteger(looks);
-            try (Warehouse warehouse = Warehouse.create(folder)) {
-                Warehouse publisher = warehouse.makingTablesWhile(() -> left.getAndDecrement() > 0);
+            try (Warehouse warehouse = Warehouse.create(directory)) {
+                Warehouse publisher = warehouse.creatingTablesWhile(() -> left.getAndDecrement() > 0);
                 assertThatThrownBy(() -> publisher.openOrCreate(name, ColumnFormat.string, ColumnFormat.string))
                         .isInstanceOf(FreshetException.class)
                         .hasMessageContaining("was deleted or is no longer published");
@@ -65,7 +65,7 @@ final class WarehouseTest {
     private List<String> tables(CyclicBarrier together) throws Exception {
         List<String> identities = new ArrayList<>();
         together.await(1, TimeUnit.MINUTES);
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             for (int i = 0; i < NAMESPACES; i++) {
                 together.await(1, TimeUnit.MINUTES);
                 Table table = warehouse.openOrCreate(

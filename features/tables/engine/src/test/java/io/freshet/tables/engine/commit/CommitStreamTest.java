@@ -37,9 +37,9 @@ class CommitStreamTest {
     private static final TableName NAME = TableName.parse("n.t");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final AtomicBoolean isAnswerLost = new AtomicBoolean();
+    private final AtomicBoolean isResponseLost = new AtomicBoolean();
     private final List<Warehouse> warehouses = new ArrayList<>();
     private Writer writer;
 
@@ -99,7 +99,7 @@ class CommitStreamTest {
     }
 
     private Writer writer(String name, long epoch) {
-        Warehouse warehouse = FaultyWarehouse.losingAnswers(folder, isAnswerLost);
+        Warehouse warehouse = FaultyWarehouse.losingResponses(directory, isResponseLost);
         warehouses.add(warehouse);
         return new Writer(name, epoch, warehouse.openOrCreate(NAME, ColumnFormat.raw, ColumnFormat.string));
     }
@@ -179,11 +179,11 @@ class CommitStreamTest {
     }
 
     @Test
-    void aCommitWhoseAnswerWasLostIsFoundInTheTable() throws Exception {
+    void aCommitWhoseResponseWasLostIsFoundInTheTable() throws Exception {
         writer.write(3);
-        isAnswerLost.set(true);
+        isResponseLost.set(true);
         assertThat(writer.write(2)).isTrue();
-        assertThat(isAnswerLost).isFalse();
+        assertThat(isResponseLost).isFalse();
         assertThat(writer.write(1)).isTrue();
         assertRowsUpTo(6);
     }

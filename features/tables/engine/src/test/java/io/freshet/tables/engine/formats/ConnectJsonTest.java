@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.columns.Inexact;
+import io.freshet.tables.engine.columns.InexactValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -20,11 +20,11 @@ class ConnectJsonTest {
 
     private final Decoder decoder = new ConnectJsonDecoder(new JsonDecoder(), true);
 
-    private Decoded decode(String json) {
+    private DecodedValue decode(String json) {
         return decoder.decode(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 
-    private Decoded decode(String schema, String payload) {
+    private DecodedValue decode(String schema, String payload) {
         return decode("{'schema':" + schema + ",'payload':" + payload + "}");
     }
 
@@ -41,15 +41,15 @@ class ConnectJsonTest {
             string | io.debezium.time.IsoTime                | '03:04:05.120Z'             | string      | 03:04:05.12
             string | io.debezium.time.IsoTimestamp           | '2026-01-02T10:00:01Z'      | timestamp   | 2026-01-02T10:00:01
             string | io.debezium.time.ZonedTimestamp         | '2026-01-02T10:00:01+02:00' | timestamptz | 2026-01-02T10:00:01+02:00
-            string | io.debezium.time.ZonedTimestamp         | '0000-00-00'                | timestamptz | Inexact[nearest=null, exact=0000-00-00]
-            int64  | io.debezium.time.MicroTimestamp         | -9223372036832400000        | timestamp   | Inexact[nearest=0001-01-01T00:00, exact=-infinity]
-            string | io.debezium.data.Uuid                   | '1-1-1-1-1'                 | uuid        | Inexact[nearest=null, exact=1-1-1-1-1]
+            string | io.debezium.time.ZonedTimestamp         | '0000-00-00'                | timestamptz | InexactValue[nearest=null, exact=0000-00-00]
+            int64  | io.debezium.time.MicroTimestamp         | -9223372036832400000        | timestamp   | InexactValue[nearest=0001-01-01T00:00, exact=-infinity]
+            string | io.debezium.data.Uuid                   | '1-1-1-1-1'                 | uuid        | InexactValue[nearest=null, exact=1-1-1-1-1]
             string | io.debezium.time.Date                   | 'not a count'               | string      | not a count
             float  | other                                   | 'NaN'                       | float       | NaN
             int8   | other                                   | -128                        | int         | -128
             """)
     void aNameSelectsTheColumnType(String type, String name, String payload, String column, String value) {
-        Decoded decoded = decode("{'type':'" + type + "','name':'" + name + "'}", payload);
+        DecodedValue decoded = decode("{'type':'" + type + "','name':'" + name + "'}", payload);
 
         assertThat(Objects.requireNonNull(decoded.schema()).type()).hasToString(column);
         assertThat(decoded.value()).hasToString(value);
@@ -64,7 +64,7 @@ class ConnectJsonTest {
             'scale':'5','connect.decimal.precision':'2'   | 'AQ=='                  | decimal(5, 5)   | 0.00001
             """)
     void decimalsAreExact(String parameters, String payload, String column, String value) {
-        Decoded decoded = decode(
+        DecodedValue decoded = decode(
                 "{'type':'bytes','name':'" + ConnectTypes.DECIMAL + "','parameters':{" + parameters + "}}", payload);
 
         assertThat(Objects.requireNonNull(decoded.schema()).type()).hasToString(column);
@@ -83,25 +83,25 @@ class ConnectJsonTest {
                 .hasToString("{7=1970-01-02, 8=null}");
         assertThat(decode("{'type':'map','keys':{'type':'int16'}" + dates, "[[null,1]]")
                         .value())
-                .isEqualTo(new Inexact(null, "[[null,1]]"));
+                .isEqualTo(new InexactValue(null, "[[null,1]]"));
     }
 
     @Test
     void defaultsDoNotReplaceNullsAndUndeclaredFieldsAreKept() {
-        Decoded decoded = decode(
+        DecodedValue decoded = decode(
                 "{'type':'struct','fields':[{'field':'a','type':'string','optional':true,'default':'DE'}]}",
                 "{'a':null,'b':[1]}");
 
-        assertThat(decoded.value()).hasToString("{a=null, b=Inexact[nearest=null, exact=[1]]}");
+        assertThat(decoded.value()).hasToString("{a=null, b=InexactValue[nearest=null, exact=[1]]}");
     }
 
     @Test
     void everyLayoutOfASchemaHasTheSameColumns() {
-        Decoded first = decode(SCHEMA, "{'a':1}");
+        DecodedValue first = decode(SCHEMA, "{'a':1}");
 
-        for (Decoded next :
-                new Decoded[] {decode(SCHEMA, "{'a':2}"), decode(" { 'payload': {'a':2},\n'schema': " + SCHEMA + " }\n")
-                }) {
+        for (DecodedValue next : new DecodedValue[] {
+            decode(SCHEMA, "{'a':2}"), decode(" { 'payload': {'a':2},\n'schema': " + SCHEMA + " }\n")
+        }) {
             assertThat(next.schema()).isSameAs(first.schema());
             assertThat(next.value()).isEqualTo(Map.of("a", 2));
         }

@@ -85,7 +85,7 @@ class DebeziumDecoderTest {
         String schema = "{'type':'struct','fields':[{'field':'op','type':'string'},{'field':'after','type':'struct',"
                 + "'fields':[{'field':'_op','type':'int32'},{'field':'_op_1','type':'int32'}]}]}";
 
-        Decoded row =
+        DecodedValue row =
                 history.decode(bytes("{'schema':" + schema + ",'payload':{'op':'c','after':{'_op':5,'_op_1':6}}}"));
 
         assertThat(row.value()).asString().contains("_op_2=5, _op_1=6, _op=c");
@@ -98,7 +98,7 @@ class DebeziumDecoderTest {
         String schema = "{'type':'struct','fields':[{'field':'after','type':'struct',"
                 + "'fields':[{'field':'born','type':'int32','name':'io.debezium.time.Date'}]}]}";
 
-        Decoded row = released.decode(
+        DecodedValue row = released.decode(
                 bytes("{'schema':" + schema + ",'payload':{'op':'c','source':{'lsn':1},'after':{'born':20000}}}"));
 
         assertThat(row.schema()).isNull();

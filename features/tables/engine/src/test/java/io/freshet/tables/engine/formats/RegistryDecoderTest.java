@@ -85,7 +85,7 @@ class RegistryDecoderTest implements Clock {
         Headers secondMessage = new RecordHeaders().add(SchemaId.VALUE_HEADER, guid(guid, (byte) 2, (byte) 2));
         byte[] fieldSeven = {(7 << 3) | 2, 1, 'x'};
 
-        Decoded decoded = decoder(ColumnFormat.protobuf, Part.values("t", Optional.empty()))
+        DecodedValue decoded = decoder(ColumnFormat.protobuf, Part.values("t", Optional.empty()))
                 .decode(fieldSeven, secondMessage);
 
         assertThat(decoded.value())

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
-/** Plants wrong entries in a key index that nobody has open. */
+/** Injects incorrect entries into a closed key index. */
 public final class IndexDamage {
     private IndexDamage() {}
 

@@ -17,7 +17,7 @@ import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.formats.Decoders;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.FilePartition;
 import io.freshet.tables.engine.rows.FileRows;
 import io.freshet.tables.engine.rows.FileShape;
@@ -262,7 +262,9 @@ final class UpsertTable implements AutoCloseable {
     }
 
     void compact() {
-        new Upkeep(Clock.system(), Randomness.secure(), new Upkeep.Limits(1 << 20, Duration.ofDays(1))).compact(open());
+        new TableMaintenance(
+                        Clock.system(), Randomness.secure(), new TableMaintenance.Limits(1 << 20, Duration.ofDays(1)))
+                .compact(open());
     }
 
     static List<Path> filesIn(Path directory) {

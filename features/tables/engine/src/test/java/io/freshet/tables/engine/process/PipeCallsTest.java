@@ -63,17 +63,17 @@ class PipeCallsTest {
 
     @Test
     void anErrorKeepsItsKindAndMessage() {
-        Echo refusing = servedBy(tables -> {
+        Echo rejecting = servedBy(tables -> {
             throw new FreshetException(ErrorKind.DENIED, "not yours");
         });
 
-        assertThatThrownBy(() -> refusing.echo(List.of()))
+        assertThatThrownBy(() -> rejecting.echo(List.of()))
                 .hasMessage("not yours")
                 .hasFieldOrPropertyWithValue("kind", ErrorKind.DENIED);
     }
 
     @Test
-    void theOutcomeIsUnknownWhenTheOtherEndDiesInTheMiddleOfItsAnswer() {
+    void theOutcomeIsUnknownWhenTheOtherEndDiesInTheMiddleOfItsResponse() {
         Echo dying = servedBy(tables -> {
             far.getOutputStream().write('{');
             far.close();

@@ -29,7 +29,7 @@ class ReaderSurveyTest {
     private final ReaderSurvey survey = new ReaderSurvey();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Table create(Warehouse warehouse, String mode) {
         return warehouse.openOrCreate(
@@ -51,7 +51,7 @@ class ReaderSurveyTest {
 
     @Test
     void everyEngineReadsAnAppendTable() {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             TableReaders readers = survey.of(create(warehouse, "append"), NAME, "orders");
             assertThat(readers.writes()).isEmpty();
             assertThat(readers.unable()).isEmpty();
@@ -62,7 +62,7 @@ class ReaderSurveyTest {
 
     @Test
     void presentAndFutureDeletesBothCount() {
-        try (Warehouse warehouse = Warehouse.create(folder)) {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
             Table table = create(warehouse, "upsert");
             table.updateProperties().remove(DeleteMode.PROPERTY).commit();
             TableReaders keys = survey.of(table, NAME, "orders");

@@ -69,7 +69,7 @@ final class CatalogFixture implements AutoCloseable {
     }
 
     Reply send(Request request) {
-        return catalog.answer(request);
+        return catalog.handle(request);
     }
 
     static String commit(String updates) {

@@ -64,7 +64,7 @@ class ForwardedCatalogTest {
     }
 
     @Test
-    void enginesAreToldHowTheStoreIsEncrypted() {
+    void enginesLearnHowTheStoreIsEncrypted() {
         assertThat(encryption("")).isEmpty();
         assertThat(encryption("&encryption=AES256")).isEqualTo(Map.of("s3.sse.type", "s3"));
         assertThat(encryption("&encryption=aws:kms:dsse")).isEqualTo(Map.of("s3.sse.type", "dsse-kms"));

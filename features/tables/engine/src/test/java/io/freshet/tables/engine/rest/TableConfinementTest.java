@@ -21,7 +21,7 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableLocations;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.TopicBinding;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.store.ClientFiles;
 import io.freshet.tables.engine.store.ReservedPaths;
 import io.freshet.tables.engine.store.TableFiles;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A table uses only the files in its own directory. */
 class TableConfinementTest {
-    private static final Upkeep.Limits LIMITS = new Upkeep.Limits(1 << 20, Duration.ofDays(3));
+    private static final TableMaintenance.Limits LIMITS = new TableMaintenance.Limits(1 << 20, Duration.ofDays(3));
     private static final TableName MINE = TableName.parse("topics.mine");
 
     private CatalogFixture catalog;
@@ -242,7 +242,7 @@ class TableConfinementTest {
     }
 
     @Test
-    void newFilesGoToTheTableDirectoryWhateverItsPropertiesSay() throws IOException {
+    void newFilesGoToTheTableDirectoryWhateverItsPropertiesSpecify() throws IOException {
         catalog.create("mine");
         String data = catalog.address + "/data";
         catalog.store(
@@ -289,7 +289,7 @@ class TableConfinementTest {
 
     @Test
     void everyDocumentedKeyOfTheStorageEngineIsReserved() throws IOException {
-        Path root = Path.of(Files.exists(Path.of("docs")) ? "." : "..");
+        Path root = Path.of("../../..");
         String keys = Files.readString(root.resolve("docs/reference/formats.md"))
                 .split("## Object store keys", 2)[1]
                 .split("\n#", 2)[0];

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A REST catalog of somebody else: it asks for a login, and its answers may get lost. */
+/** An external REST catalog that requires authentication and can lose responses. */
 public final class TestRestServer implements AutoCloseable {
     private static final String TOKEN = "the-token";
 
@@ -41,16 +41,16 @@ public final class TestRestServer implements AutoCloseable {
     private final HttpServer server;
     private final String credential;
     private final Predicate<String> isKnown;
-    private final BooleanSupplier isAnswerLost;
+    private final BooleanSupplier isResponseLost;
 
     private TestRestServer(
-            Path folder,
+            Path directory,
             String credential,
             Predicate<String> isKnown,
-            BooleanSupplier isAnswerLost,
+            BooleanSupplier isResponseLost,
             @Nullable Warehouse external)
             throws IOException {
-        String uri = folder.toUri().toString();
+        String uri = directory.toUri().toString();
         store = ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
         String address = ObjectStores.address(uri).location();
         Warehouse warehouse = external != null
@@ -63,30 +63,30 @@ public final class TestRestServer implements AutoCloseable {
         catalog = new RestCatalog(warehouse, RestCatalog.clientDefaults(uri, ObjectStores.address(uri)));
         this.credential = credential;
         this.isKnown = isKnown;
-        this.isAnswerLost = isAnswerLost;
+        this.isResponseLost = isResponseLost;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
     /**
-     * Gives a token to whoever has {@code credential}, {@code id:secret}, and serves those who have that.
+     * Issues tokens for {@code credential}, in the form {@code id:secret}, and serves requests that carry one.
      *
-     * @param isAnswerLost asked after each commit
+     * @param isResponseLost evaluated after each commit
      */
-    public static TestRestServer withTokens(Path folder, String credential, BooleanSupplier isAnswerLost)
+    public static TestRestServer withTokens(Path directory, String credential, BooleanSupplier isResponseLost)
             throws IOException {
-        return new TestRestServer(folder, credential, ("Bearer " + TOKEN)::equals, isAnswerLost, null);
+        return new TestRestServer(directory, credential, ("Bearer " + TOKEN)::equals, isResponseLost, null);
     }
 
     /** @param isKnown of the header Authorization */
-    public static TestRestServer asking(Path folder, Predicate<String> isKnown) throws IOException {
-        return new TestRestServer(folder, "", isKnown, () -> false, null);
+    public static TestRestServer asking(Path directory, Predicate<String> isKnown) throws IOException {
+        return new TestRestServer(directory, "", isKnown, () -> false, null);
     }
 
     /** Forwards requests to an external catalog, as a broker does. */
-    static TestRestServer forwarding(Path folder, Warehouse external) throws IOException {
-        return new TestRestServer(folder, "", authorization -> true, () -> false, external);
+    static TestRestServer forwarding(Path directory, Warehouse external) throws IOException {
+        return new TestRestServer(directory, "", authorization -> true, () -> false, external);
     }
 
     /** As for {@code --http}. */
@@ -98,7 +98,7 @@ public final class TestRestServer implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/api";
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             List<String> names = new ArrayList<>();
@@ -118,13 +118,13 @@ public final class TestRestServer implements AutoCloseable {
                                 : new Reply(401, "{\"error\": \"invalid_client\"}"));
                 return;
             }
-            String login = exchange.getRequestHeaders().getFirst("Authorization");
-            if (login == null || !isKnown.test(login)) {
+            String authentication = exchange.getRequestHeaders().getFirst("Authorization");
+            if (authentication == null || !isKnown.test(authentication)) {
                 send(exchange, new Reply(401, "{\"error\": {\"message\": \"Who are you?\", \"code\": 401}}"));
                 return;
             }
             CatalogOperation operation = operation(exchange.getRequestMethod(), names);
-            Reply reply = catalog.answer(new Request(
+            Reply reply = catalog.handle(new Request(
                     operation,
                     names.size() > 2 ? names.get(2) : "",
                     names.size() > 4 ? names.get(4) : "",
@@ -132,7 +132,7 @@ public final class TestRestServer implements AutoCloseable {
                     body,
                     TestPermissions.ALL));
             boolean isCommit = operation == CatalogOperation.UPDATE_TABLE;
-            send(exchange, isCommit && isAnswerLost.getAsBoolean() ? new Reply(502, "") : reply);
+            send(exchange, isCommit && isResponseLost.getAsBoolean() ? new Reply(502, "") : reply);
         }
     }
 

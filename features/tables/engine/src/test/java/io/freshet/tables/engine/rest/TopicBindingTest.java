@@ -18,7 +18,7 @@ import io.freshet.tables.api.TopicTable;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.TopicBinding;
-import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +64,8 @@ class TopicBindingTest {
         assertThat(catalog.send(caller, LIST_TABLES, "", "").json()).doesNotContain('"' + table + '"');
         assertThat(catalog.warehouse.findOwned(name, topic)).isEmpty();
         assertThatThrownBy(() -> publish(topic, name)).hasMessageContaining("set table.name to an unused name");
-        assertThatThrownBy(() ->
-                        Tables.maintain(catalog.warehouse.forTopic(topic), name, new Upkeep.Limits(1, Duration.ZERO)))
+        assertThatThrownBy(() -> Tables.maintain(
+                        catalog.warehouse.forTopic(topic), name, new TableMaintenance.Limits(1, Duration.ZERO)))
                 .hasMessageContaining("set table.name to an unused name");
     }
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RowFilesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Warehouse warehouse;
     private Table table;
@@ -57,7 +57,7 @@ class RowFilesTest {
 
     @BeforeEach
     void createTable() {
-        warehouse = Warehouse.create(folder);
+        warehouse = Warehouse.create(directory);
         TableName name = TableName.parse("topics.t");
         table = warehouse.openOrCreate(
                 name,
@@ -213,7 +213,7 @@ class RowFilesTest {
         assertThat(commit()).hasSizeBetween(11, 40);
 
         files.discard();
-        try (Stream<Path> left = Files.walk(folder)) {
+        try (Stream<Path> left = Files.walk(directory)) {
             assertThat(left).noneMatch(path -> path.toString().endsWith(".parquet"));
         }
     }

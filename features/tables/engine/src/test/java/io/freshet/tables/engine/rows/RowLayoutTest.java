@@ -62,7 +62,7 @@ class RowLayoutTest {
     }
 
     @Test
-    void theDigestTellsRowsApart() {
+    void theDigestDistinguishesRows() {
         long digest = RowDigest.of(layout.row(record(1, "h")), false);
         assertThat(RowDigest.of(layout.row(record(1, "h")), false)).isEqualTo(digest);
         assertThat(RowDigest.of(layout.row(record(2, "h")), false)).isNotEqualTo(digest);
@@ -70,7 +70,7 @@ class RowLayoutTest {
     }
 
     @Test
-    void aTableOfOtherColumnsIsRefusedWithTheReason() {
+    void aTableOfOtherColumnsIsRejectedWithTheReason() {
         Schema other = new Schema(Types.NestedField.optional(1, "key", Types.StringType.get()));
         assertThatThrownBy(() -> RowLayout.of(other))
                 .hasMessageContaining("The table's column _kafka.partition is missing")

@@ -53,7 +53,7 @@ class TableStatusTest {
     private FollowedTopic topic = follow();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static final class ScriptedWriter implements TableWriter {
         Consumer<CommitListener> round = listener -> {};
@@ -103,7 +103,7 @@ class TableStatusTest {
     }
 
     private List<TableState> states(TopicTable... topics) {
-        TableQueries queries = new TableQueries(FaultyWarehouse.of(folder, store), problems);
+        TableQueries queries = new TableQueries(FaultyWarehouse.of(directory, store), problems);
         return queries.withProblems(
                 List.of(topics), Stream.of(topics).map(queries::state).toList());
     }

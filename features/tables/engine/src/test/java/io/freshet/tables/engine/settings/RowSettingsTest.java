@@ -51,7 +51,7 @@ class RowSettingsTest {
                 "table.key.columns    | id, id                | distinct column names",
                 "table.key.columns    | id                    | set table.mode to upsert"
             })
-    void whatIsWrongIsRefusedWithTheReason(String name, String text, String reason) {
+    void whatIsWrongIsRejectedWithTheReason(String name, String text, String reason) {
         Map<String, String> settings = new HashMap<>();
         settings.put(name, text);
         assertThatThrownBy(() -> RowSettings.of(settings))
@@ -60,7 +60,7 @@ class RowSettingsTest {
     }
 
     @Test
-    void aRefusedAddressDoesNotShowItsPassword() {
+    void aRejectedAddressDoesNotShowItsPassword() {
         assertThatThrownBy(() -> RowSettings.of(Map.of("table.schema.registry", "ftp://me:secret@registry")))
                 .hasMessageContaining("http://registry:8081")
                 .hasMessageNotContaining("secret");

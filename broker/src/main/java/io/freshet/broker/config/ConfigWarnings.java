@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+
+/** What a user should know of settings that Kafka obeys and this server takes without obeying them. */
+final class ConfigWarnings {
+    private ConfigWarnings() {}
+
+    static List<String> of(KafkaSettings kafka, Map<String, String> values) {
+        List<String> notes = new ArrayList<>(IgnoredKeys.warnings(values.keySet().stream()
+                .filter(key -> !values.getOrDefault(key, "").isBlank())
+                .toList()));
+        if (values.getOrDefault("authorizer.class.name", "").isBlank()) {
+            AuthorizerSettings.KEYS.stream()
+                    .filter(values::containsKey)
+                    .sorted()
+                    .forEach(key -> notes.add(
+                            key + " has no effect without authorizer.class.name: every client that can connect is"
+                                    + " allowed to perform all operations"));
+        }
+        if (!kafka.keepsShareState()) {
+            notes.add(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG
+                    + " is empty, so share groups lose their acknowledgements whenever a partition moves."
+                    + " Remove this setting.");
+        }
+        List<String> directories = kafka.logDirs();
+        if (directories.size() > 1) {
+            notes.add("log.dirs lists " + directories.size() + " directories, but only the first, " + directories.get(0)
+                    + ", is used for local data because records are stored in the object store");
+        }
+        String advertised = values.getOrDefault("advertised.listeners", "");
+        if (advertised.contains("://0.0.0.0:") || advertised.contains("://[::]:")) {
+            notes.add("advertised.listeners=" + advertised
+                    + " contains no address that clients can reach; this machine's host name is advertised"
+                    + " instead");
+        }
+        return notes;
+    }
+}

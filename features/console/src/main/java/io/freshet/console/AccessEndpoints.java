@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.console;
+
+import io.freshet.broker.http.HttpPermissions;
+import io.freshet.broker.peers.PeerRequest;
+import io.freshet.protocol.ConnectedClient;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.image.MetadataImage;
+
+/** {@code /api/clients} and {@code /api/access}: who is connected, and who may do what. */
+record AccessEndpoints(ClusterView view) {
+    private static final int MAX_ROWS = 1_000;
+
+    private static final Map<String, Comparator<Client>> ORDERS = Map.of(
+            "name", Comparator.comparing(Client::clientId),
+            "software", Comparator.comparing(client -> client.software() + " " + client.version()),
+            "address", Comparator.comparing(Client::address),
+            "principal", Comparator.comparing(Client::principal),
+            "connections", Comparator.comparing(Client::connections));
+
+    /** Connections with the same client ID, principal, address and software. */
+    record Client(
+            String clientId,
+            String principal,
+            String address,
+            String software,
+            String version,
+            int connections,
+            List<Integer> brokers) {}
+
+    /** An ACL, in Kafka's words. */
+    record Acl(String principal, String permission, String operation, String resource, String pattern, String host) {}
+
+    /** Users that log in by SCRAM, ACLs and quotas, as far as the viewer may know; each at most {@link #MAX_ROWS}. */
+    record Access(Map<String, List<String>> users, List<Acl> acls, Map<String, Map<String, Double>> quotas) {}
+
+    private record ClientKey(String clientId, String principal, String address, String software, String version) {}
+
+    CompletableFuture<Listing<Client>> clients(Map<String, String> parameters) {
+        return view.peers()
+                .queryAll(PeerRequest.about(NodeRequestHandler.CLIENTS), NodeReports.Clients.class)
+                .thenApply(responses -> {
+                    Map<ClientKey, List<Integer>> brokers = new HashMap<>();
+                    responses
+                            .byBroker()
+                            .forEach((id, response) -> response.clients()
+                                    .forEach(client -> brokers.computeIfAbsent(who(client), key -> new ArrayList<>())
+                                            .add(id)));
+                    List<Client> rows = new ArrayList<>();
+                    brokers.forEach((who, ids) -> rows.add(new Client(
+                            who.clientId,
+                            who.principal,
+                            who.address,
+                            who.software,
+                            who.version,
+                            ids.size(),
+                            List.copyOf(new TreeSet<>(ids)))));
+                    return Listing.of(
+                            rows,
+                            client -> client.clientId() + " " + client.principal() + " " + client.address() + " "
+                                    + client.software(),
+                            ORDERS,
+                            "name",
+                            parameters,
+                            responses.silent());
+                });
+    }
+
+    private static ClientKey who(ConnectedClient client) {
+        return new ClientKey(
+                client.clientId(), client.principal(), client.address(), client.software(), client.version());
+    }
+
+    Access access(HttpPermissions permissions) {
+        MetadataImage image = view.image();
+        Map<String, List<String>> users = new TreeMap<>();
+        image.scram()
+                .mechanisms()
+                .forEach((mechanism, credentials) -> credentials
+                        .keySet()
+                        .forEach(user -> users.computeIfAbsent(user, name -> new ArrayList<>())
+                                .add(mechanism.mechanismName())));
+        List<Acl> acls = image.acls().acls().values().stream()
+                .map(acl -> new Acl(
+                        acl.principal(),
+                        acl.permissionType().name(),
+                        acl.operation().name(),
+                        acl.resourceType().name() + " " + acl.resourceName(),
+                        acl.patternType().name(),
+                        acl.host()))
+                .sorted(Comparator.comparing(Acl::principal).thenComparing(Acl::resource))
+                .limit(MAX_ROWS)
+                .toList();
+        Map<String, Map<String, Double>> quotas = new TreeMap<>();
+        boolean seesQuotas = permissions.seesCluster(AclOperation.DESCRIBE_CONFIGS);
+        image.clientQuotas()
+                .entities()
+                .forEach((entity, quota) -> quotas.put(
+                        entity.entries().entrySet().stream()
+                                .map(entry -> entry.getKey() + " "
+                                        + (entry.getValue() == null ? "(default)" : entry.getValue()))
+                                .sorted()
+                                .collect(Collectors.joining(", ")),
+                        quota.quotas()));
+        return new Access(users, acls, seesQuotas ? quotas : Map.of());
+    }
+}

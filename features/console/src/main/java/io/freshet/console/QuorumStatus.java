@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.console;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+
+/** The status of the metadata quorum, as reported by its leader. */
+record QuorumStatus(Supplier<CompletableFuture<DescribeQuorumResponseData>> leader) {
+    /** A voter is late if it has fetched nothing for so long. */
+    private static final long LATE_MS = 5_000;
+
+    /**
+     * The quorum.
+     *
+     * @param late voters that the leader has not heard of for some seconds
+     */
+    record Quorum(int leaderId, List<Integer> voters, List<Integer> late) {
+        static final Quorum UNKNOWN = new Quorum(-1, List.of(), List.of());
+    }
+
+    /** Returns {@link Quorum#UNKNOWN} if no leader responds. */
+    CompletableFuture<Quorum> quorum() {
+        return leader.get().thenApply(QuorumStatus::read).exceptionally(error -> Quorum.UNKNOWN);
+    }
+
+    private static Quorum read(DescribeQuorumResponseData response) {
+        if (response.topics().isEmpty() || response.topics().get(0).partitions().isEmpty()) {
+            return Quorum.UNKNOWN;
+        }
+        PartitionData log = response.topics().get(0).partitions().get(0);
+        long newestMs = log.currentVoters().stream()
+                .mapToLong(ReplicaState::lastFetchTimestamp)
+                .max()
+                .orElse(0);
+        return new Quorum(
+                log.leaderId(),
+                log.currentVoters().stream()
+                        .map(ReplicaState::replicaId)
+                        .sorted()
+                        .toList(),
+                log.currentVoters().stream()
+                        .filter(voter ->
+                                voter.replicaId() != log.leaderId() && newestMs - voter.lastFetchTimestamp() > LATE_MS)
+                        .map(ReplicaState::replicaId)
+                        .sorted()
+                        .toList());
+    }
+}

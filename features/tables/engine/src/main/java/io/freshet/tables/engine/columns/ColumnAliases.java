@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.columns;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.types.Types.StructType;
+
+/**
+ * Maps columns to fields where the column name is not sufficient. Stored in table properties, by column ID.
+ *
+ * @param byColumn further names under which a column's values arrive: former names, and field numbers where a format has them
+ * @param fields the field of each column that has a substitute name. A field that has the substitute as its name is another field
+ * @param exactColumn the id of the column for {@link ExactValues}; 0 if there is none
+ */
+public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, String> fields, int exactColumn) {
+    public static final ColumnAliases NONE = new ColumnAliases(Map.of(), Map.of(), 0);
+
+    private static final String PROPERTY = "freshet.other-names";
+    private static final String FIELDS_PROPERTY = "freshet.field-names";
+    private static final String EXACT_PROPERTY = "freshet.exact-column";
+    private static final String OLD_VALUES = "#old values of ";
+
+    /** The table properties that refer to column ids. */
+    public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    public static ColumnAliases of(Table table) {
+        return new ColumnAliases(
+                read(table, PROPERTY, "{}", new TypeReference<Map<Integer, Set<String>>>() {}),
+                read(table, FIELDS_PROPERTY, "{}", new TypeReference<Map<Integer, String>>() {}),
+                read(table, EXACT_PROPERTY, "0", new TypeReference<Integer>() {}));
+    }
+
+    private static <T> T read(Table table, String property, String absent, TypeReference<T> type) {
+        try {
+            return JSON.readValue(table.properties().getOrDefault(property, absent), type);
+        } catch (JsonProcessingException e) {
+            throw new FreshetException(
+                    ErrorKind.CORRUPT,
+                    "The property " + property + " of table " + table.name()
+                            + " is not valid JSON; restore its previous value",
+                    e);
+        }
+    }
+
+    Set<String> of(int column) {
+        return byColumn.getOrDefault(column, Set.of());
+    }
+
+    /** The current name of the field that fills {@code column}. */
+    public String fieldOf(NestedField column) {
+        return fields.getOrDefault(column.fieldId(), column.name());
+    }
+
+    ColumnAliases with(int column, String name) {
+        Map<Integer, Set<String>> names = new TreeMap<>(byColumn);
+        Set<String> ofColumn = new TreeSet<>(of(column));
+        ofColumn.add(name);
+        names.put(column, ofColumn);
+        return new ColumnAliases(names, fields, exactColumn);
+    }
+
+    /** Notes that the column {@code column}, named {@code columnName}, belongs to {@code field}. */
+    public ColumnAliases withField(int column, String columnName, String field) {
+        if (columnName.equals(field) && !fields.containsKey(column)) {
+            return this;
+        }
+        Map<Integer, String> all = new TreeMap<>(fields);
+        all.put(column, field);
+        return new ColumnAliases(byColumn, all, exactColumn);
+    }
+
+    /** Notes that {@code column} holds the values of its sibling {@code replaced} that a rewrite could not convert. No field fills it. */
+    public ColumnAliases withOldValues(NestedField column, String replaced) {
+        return withField(column.fieldId(), column.name(), OLD_VALUES + replaced);
+    }
+
+    /** See {@link #withOldValues}. */
+    public boolean hasOldValues(NestedField column, NestedField replaced) {
+        String field = fieldOf(column);
+        return field.startsWith(OLD_VALUES)
+                && field.substring(OLD_VALUES.length()).equals(replaced.name());
+    }
+
+    /** The same for any replaced column. */
+    public boolean hasOldValues(NestedField column) {
+        return fieldOf(column).startsWith(OLD_VALUES);
+    }
+
+    ColumnAliases withExactColumn(int column) {
+        return new ColumnAliases(byColumn, fields, column);
+    }
+
+    /** The same with the ids that the table has given to new columns. */
+    ColumnAliases renumbered(IntUnaryOperator ids) {
+        Map<Integer, Set<String>> names = new TreeMap<>();
+        byColumn.forEach((column, ofColumn) -> names.put(ids.applyAsInt(column), ofColumn));
+        Map<Integer, String> all = new TreeMap<>();
+        fields.forEach((column, field) -> all.put(ids.applyAsInt(column), field));
+        return new ColumnAliases(names, all, ids.applyAsInt(exactColumn));
+    }
+
+    /**
+     * The columns that lead to a field, from the top level down.
+     *
+     * @param path field names, or else column names, with dots between them; the names may contain dots themselves
+     */
+    public Optional<List<NestedField>> find(StructType columns, String path) {
+        return find(columns, path, column -> List.of(fieldOf(column)))
+                .or(() -> find(columns, path, column -> {
+                    List<String> all = new ArrayList<>(of(column.fieldId()));
+                    all.add(fieldOf(column));
+                    all.add(column.name());
+                    return all;
+                }));
+    }
+
+    private static Optional<List<NestedField>> find(
+            StructType columns, String path, Function<NestedField, List<String>> names) {
+        for (NestedField column : columns.fields()) {
+            for (String name : names.apply(column)) {
+                if (name.equals(path)) {
+                    return Optional.of(List.of(column));
+                }
+                if (column.type().isStructType() && path.startsWith(name + ".")) {
+                    Optional<List<NestedField>> rest =
+                            find(column.type().asStructType(), path.substring(name.length() + 1), names);
+                    if (rest.isPresent()) {
+                        List<NestedField> all = new ArrayList<>(List.of(column));
+                        all.addAll(rest.get());
+                        return Optional.of(all);
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** What {@link #of(Table)} reads. */
+    Map<String, String> properties() {
+        try {
+            return Map.of(
+                    PROPERTY, JSON.writeValueAsString(byColumn),
+                    FIELDS_PROPERTY, JSON.writeValueAsString(fields),
+                    EXACT_PROPERTY, Integer.toString(exactColumn));
+        } catch (JsonProcessingException e) {
+            throw new FreshetException(ErrorKind.INTERNAL, "Cannot write names as JSON: " + e.getMessage(), e);
+        }
+    }
+}
