@@ -50,6 +50,17 @@ class TakeoverTest {
         appendTo(cluster, rounds, 600);
     }
 
+    private void blockCommits() {
+        cluster.metadata.transport(new MemoryStreamMetadata.Transport() {
+            @Override
+            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
+                return name.startsWith("commit")
+                        ? new CompletableFuture<>()
+                        : CompletableFuture.completedFuture(command.get());
+            }
+        });
+    }
+
     private void verifyAll() {
         cluster.owners.values().forEach(cluster::verify);
     }
@@ -269,6 +280,28 @@ class TakeoverTest {
     }
 
     @Test
+    void aStreamDoesNotWaitForTheUploadOfItsOwnRecoveredRecords() {
+        cluster.hasBlockLanes = true;
+        Broker before = withStreams(1, 1);
+        TestOwner owner = cluster.owners.values().iterator().next();
+        blockCommits();
+        for (String lane : List.of("block", "s3")) {
+            owner.log().useLane(lane);
+            appendTo(cluster, 50, 60_000); // Together, these fill more than three quarters of the cache below.
+        }
+        before.host.kill();
+        cluster.laneBytes = 1 << 20;
+        cluster.config = cluster.config.withTailCacheBytes(5 << 20);
+
+        Broker after = cluster.start(1);
+        after.take(owner);
+
+        assertThat(after.meters.counter("freshet.storage.takeover.waits").count())
+                .isOne();
+        verifyAll();
+    }
+
+    @Test
     void aBacklogThatExceedsTheTailCacheIsReadOnceAndKeptForALargerBroker() {
         cluster.laneBytes = 64 << 20;
         cluster.config = cluster.config.withTailCacheBytes(64 << 20);
@@ -316,14 +349,7 @@ class TakeoverTest {
                     .isOne();
         }
         assertThat(notified).containsExactly(true, false, true);
-        cluster.metadata.transport(new MemoryStreamMetadata.Transport() {
-            @Override
-            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
-                return name.startsWith("commit")
-                        ? new CompletableFuture<>()
-                        : CompletableFuture.completedFuture(command.get());
-            }
-        });
+        blockCommits();
         cluster.sim.advance(1_000);
         assertThat(owner.log().committedEndOffset()).isLessThan(owner.acknowledgedEnd());
         dead.die();

@@ -116,7 +116,7 @@ public final class FreshetMeters {
                         freshet_storage_recovery_records_total | | WAL entries recovered at startup
                         freshet_storage_recovery_rejected_total | | WAL entries skipped during recovery because they were not needed
                         freshet_storage_takeover_records_total | | Entries read from the WALs of other brokers
-                        freshet_storage_takeover_waits_total | | Partitions that waited for another broker's WAL to be sealed
+                        freshet_storage_takeover_waits_total | | Partitions whose takeover found no room in the tail cache at first
                         """),
                 MetricGroup.of("Object store", """
                         freshet_objectstore_requests_total | op, outcome | Requests to the object store

@@ -235,10 +235,7 @@ public final class SealedTails {
                 filled.completeExceptionally(e);
                 return;
             }
-            // Under a steady load, other streams always have some uncommitted bytes.
-            long othersBytes = memory.limitBytes() - roomBytes();
-            if (memory.promise(
-                    neededBytes, Math.max(roomBytes(), Math.min(memory.limitBytes(), neededBytes + othersBytes)))) {
+            if (memory.promise(neededBytes, waitingLimitBytes())) {
                 heldBytes = neededBytes;
                 read(true).whenComplete((nothing, error) -> {
                     if (error == null) {
@@ -251,6 +248,16 @@ public final class SealedTails {
             }
             makeRoom.run();
             scheduler.schedule(ROOM_PAUSE_MS, () -> tryAgain(filled));
+        }
+
+        private long waitingLimitBytes() {
+            if (opening.tail().uncommittedPayloadBytes() > 0) {
+                // Its recovered records cannot be uploaded before it is open, so waiting might never end.
+                return Long.MAX_VALUE;
+            }
+            // Under a steady load, other streams always have some uncommitted bytes.
+            long othersBytes = memory.limitBytes() - roomBytes();
+            return Math.max(roomBytes(), Math.min(memory.limitBytes(), neededBytes + othersBytes));
         }
 
         private CompletableFuture<Void> joined() {
