@@ -113,7 +113,7 @@ public final class ObjectReaper implements AutoCloseable {
     }
 
     /** A key that fails is tried again after growing pauses, and meanwhile does not keep others from their turn. */
-    private void failed(long objectId, String key, String reason) {
+    private void failed(long objectId) {
         Failure before = failures.get(objectId);
         int count = before == null ? 1 : before.count() + 1;
         long pauseMs = new Backoff(config.reapPeriodMs(), MAX_PAUSE_MS).delayMs(count);
@@ -121,7 +121,6 @@ public final class ObjectReaper implements AutoCloseable {
             failures.put(objectId, new Failure(parts.clock().nanoTime() + pauseMs * 1_000_000, count));
         }
         failed.increment();
-        LOG.warn("Failed to delete retired object {} ({}); retrying in {} ms", key, reason, pauseMs);
     }
 
     private CompletableFuture<Integer> reapBatch(List<Long> ids) {
@@ -131,12 +130,19 @@ public final class ObjectReaper implements AutoCloseable {
         Map<String, Long> idByKey = new LinkedHashMap<>();
         ids.forEach(id -> idByKey.put(ObjectKeys.dataKey(id), id));
         return parts.objectStore().delete(idByKey.keySet()).thenCompose(outcome -> {
-            outcome.failed().forEach((key, reason) -> {
+            for (String key : outcome.failed().keySet()) {
                 Long id = idByKey.remove(key);
                 if (id != null) {
-                    failed(id, key, reason);
+                    failed(id);
                 }
-            });
+            }
+            outcome.failed().entrySet().stream()
+                    .findFirst()
+                    .ifPresent(first -> LOG.warn(
+                            "Failed to delete {} retired objects, such as {} ({}); retrying later",
+                            outcome.failed().size(),
+                            first.getKey(),
+                            first.getValue()));
             idByKey.values().forEach(failures::remove);
             if (idByKey.isEmpty()) {
                 return CompletableFuture.completedFuture(0);

@@ -63,7 +63,7 @@ final class SourceConnections implements AutoCloseable {
 
     synchronized CompletableFuture<ClientResponse> send(Node node, int connection, AbstractRequest.Builder<?> request) {
         Route route = new Route(node.host(), node.port(), connection);
-        Node target = nodes.computeIfAbsent(route, key -> new Node(nodes.size(), key.host, key.port));
+        Node target = nodes.computeIfAbsent(route, key -> new Node(-1 - nodes.size(), key.host, key.port));
         return loop.send(target, request, TIMEOUTS, response -> response, failure -> errorOf(route, request, failure));
     }
 

@@ -106,7 +106,7 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         }
         Node node = nodes.computeIfAbsent(
                 new Target(broker.host(), broker.port(), subject),
-                target -> new Node(nodes.size(), target.host, target.port));
+                target -> new Node(-1 - nodes.size(), target.host, target.port));
         return requests.send(node, envelope).handle((response, error) -> {
             if (error != null) {
                 throw notDelivered(brokerId, error);
