@@ -196,7 +196,7 @@ final class RestoreCommand implements Callable<Integer> {
                 report.acls(),
                 report.quotas());
         print.text(
-                "The brokers recover %d S3 WAL slots when they start. The mirror lacks the commits of %d uploaded objects.",
+                "The brokers recover %d objects of S3 WALs when they start. %d uploaded objects are newer than the mirror.",
                 report.walSlots(), report.uncommittedObjects());
         if (report.losses().isEmpty() && report.risks().isEmpty()) {
             print.text("No record in the object store is lost.");

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,6 +223,50 @@ class StatusST {
                 server.hasOnly("voter");
             });
         }
+    }
+
+    @Test
+    @LongRun
+    void aVoterWhoseDiskIsReplaced() throws Exception {
+        try (WatchedServer server = start(3, Map.of());
+                Admin admin = server.clients().admin()) {
+            server.clears();
+            Path data = directory.resolve("data");
+            LocalCluster cluster = LocalCluster.read(data);
+            String config = cluster.node(3).propertiesFile().toString();
+            String quorum = "bin/kafka-metadata-quorum.sh --bootstrap-server "
+                    + cluster.node(1).bootstrap();
+            Uuid oldDirectory = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
+                    .filter(voter -> voter.replicaId() == 3)
+                    .findFirst()
+                    .orElseThrow()
+                    .replicaDirectoryId();
+
+            shell("bin/freshet broker kill 3 --data " + data);
+            shell("rm -r " + data.resolve("node-3/data"));
+            shell("bin/kafka-storage.sh format --no-initial-controllers --config " + config + " --cluster-id "
+                    + admin.describeCluster().clusterId().get());
+            shell("bin/freshet broker start 3 --data " + data);
+            server.awaitText("/api/status", "Node 3 runs on a new disk");
+
+            shell(quorum + " remove-controller --controller-id 3 --controller-directory-id " + oldDirectory);
+            server.awaitText("/api/status", "Controller 3 is not a voter");
+
+            shell(quorum + " --command-config " + config + " add-controller");
+            server.clears();
+        }
+    }
+
+    private static void shell(String command) throws Exception {
+        Command done = Command.exec(
+                120,
+                Map.of(),
+                List.of(
+                        "bash",
+                        "-ec",
+                        "cd \"$0\"; " + command,
+                        FreshetProcess.distribution().toString()));
+        assertThat(done.code()).as(command + done).isZero();
     }
 
     @Test

@@ -27,6 +27,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     private static final int FLAPPING_SESSIONS = 3;
     private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(15);
     private static final long MAX_MIRROR_DELAY_MS = 10_000;
+    private static final String REPLACE_VOTER = "docs/operations/restore.md#lost-node-disk";
 
     /** The brokers that are down, unstable or cannot fail over. A drained broker may be stopped. */
     List<Problem> brokers(Map<Integer, Integer> led) {
@@ -107,16 +108,34 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     CompletableFuture<List<Problem>> quorum() {
         return new QuorumStatus(status.quorum())
                 .quorum()
-                .thenApply(quorum -> quorum.leaderId() < 0
-                        ? List.of(noLeader())
-                        : quorum.late().stream()
-                                .map(voter -> Problem.note(
-                                        "voter",
-                                        voter,
-                                        "Voter " + voter
-                                                + " of the metadata quorum has been unreachable for several seconds",
-                                        "Restart node " + voter + ". The quorum requires a majority of its voters"))
-                                .toList());
+                .thenApply(quorum -> quorum.leaderId() < 0 ? List.of(noLeader()) : voters(quorum));
+    }
+
+    private List<Problem> voters(QuorumStatus.Quorum quorum) {
+        List<Problem> problems = new ArrayList<>();
+        for (int voter : quorum.late()) {
+            problems.add(Problem.note(
+                    "voter",
+                    voter,
+                    "Voter " + voter + " of the metadata quorum has been unreachable for several seconds",
+                    quorum.observers().contains(voter)
+                            ? "Node " + voter + " runs on a new disk, so replace the voter. See " + REPLACE_VOTER
+                            : "Restart node " + voter + ". The quorum requires a majority of its voters"));
+        }
+        for (int id : quorum.observers()) {
+            // With an odd number of voters, one more would not make the quorum safer.
+            if (quorum.voters().size() % 2 == 0
+                    && !quorum.voters().contains(id)
+                    && metadata.image().cluster().controllers().containsKey(id)) {
+                problems.add(Problem.note(
+                        "voter",
+                        id,
+                        "Controller " + id + " is not a voter, so the metadata quorum has only "
+                                + quorum.voters().size(),
+                        "Add it with bin/kafka-metadata-quorum.sh add-controller. See " + REPLACE_VOTER));
+            }
+        }
+        return problems;
     }
 
     static Problem noLeader() {

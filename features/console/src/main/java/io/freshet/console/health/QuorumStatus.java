@@ -17,9 +17,10 @@ public record QuorumStatus(Supplier<CompletableFuture<DescribeQuorumResponseData
      * The quorum.
      *
      * @param late voters that the leader has not heard of for some seconds
+     * @param observers running nodes that do not vote
      */
-    public record Quorum(int leaderId, List<Integer> voters, List<Integer> late) {
-        public static final Quorum UNKNOWN = new Quorum(-1, List.of(), List.of());
+    public record Quorum(int leaderId, List<Integer> voters, List<Integer> late, List<Integer> observers) {
+        public static final Quorum UNKNOWN = new Quorum(-1, List.of(), List.of(), List.of());
     }
 
     /** Returns {@link Quorum#UNKNOWN} if no leader responds. */
@@ -45,6 +46,11 @@ public record QuorumStatus(Supplier<CompletableFuture<DescribeQuorumResponseData
                 log.currentVoters().stream()
                         .filter(voter ->
                                 voter.replicaId() != log.leaderId() && newestMs - voter.lastFetchTimestamp() > LATE_MS)
+                        .map(ReplicaState::replicaId)
+                        .sorted()
+                        .toList(),
+                log.observers().stream()
+                        .filter(observer -> newestMs - observer.lastFetchTimestamp() <= LATE_MS)
                         .map(ReplicaState::replicaId)
                         .sorted()
                         .toList());

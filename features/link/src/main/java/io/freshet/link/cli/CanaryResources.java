@@ -75,7 +75,8 @@ final class CanaryResources implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Cannot create the topic at the source: " + ClientErrors.describe(e)
-                            + "; check that this machine can reach the source, and the permissions of --source-config",
+                            + " (this machine must reach the source, and the user of --source-config needs the ACLs in"
+                            + " docs/reference/links.md#rehearsal)",
                     e);
         }
     }

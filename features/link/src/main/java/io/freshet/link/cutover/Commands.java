@@ -154,7 +154,8 @@ final class Commands {
         List<GateResult> results = new ArrayList<>(returned.gates());
         results.addAll(gates.evaluate(GatedStep.RETURN_GROUPS, selected.link(), selected.topics(), request));
         String failed = GateResult.failures(results);
-        String message = returned.message() + (failed.isEmpty() ? "" : " Not all groups can move back yet. " + failed);
+        String message = returned.message()
+                + (failed.isEmpty() ? " Their groups can move back." : " Not all groups can move back yet. " + failed);
         return new CutoverResult(
                 failed.isEmpty(), message, returned.topics(), results, returned.warnings(), returned.pausedMs());
     }

@@ -170,7 +170,7 @@ final class GroupPass {
                     offsets.postpone(
                             partition,
                             "Its offset for " + partition
-                                    + " at the source is beyond what the feed has verified. If this persists, check the feed, or reset the offset there.");
+                                    + " at the source is ahead of what the feed has verified, which is normal for a few seconds. If this lasts, check the feed.");
                 }
             });
         }

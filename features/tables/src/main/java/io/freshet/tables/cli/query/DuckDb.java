@@ -88,8 +88,16 @@ final class DuckDb {
 
     /** Uses a temporary directory, so that an interrupted copy is never mistaken for a complete one. */
     void fetch(Path library) throws IOException {
-        Files.createDirectories(directory);
-        Path part = Files.createTempDirectory(directory, "fetching");
+        Path part;
+        try {
+            part = Files.createTempDirectory(Files.createDirectories(directory), "fetching");
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot write to " + directory + " to download DuckDB. If this user has no home directory, set"
+                            + " JAVA_TOOL_OPTIONS=-Duser.home=DIRECTORY, which also applies to Maven",
+                    e);
+        }
         Path fetched = part.resolve(FILE);
         try {
             progress.accept("Downloading DuckDB with Maven (80 MB, first use only, to " + directory + ") ...");

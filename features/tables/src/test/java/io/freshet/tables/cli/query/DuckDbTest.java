@@ -39,6 +39,13 @@ class DuckDbTest {
     }
 
     @Test
+    void aCacheThatCannotBeCreatedIsNamed() throws Exception {
+        Path cache = Files.createFile(directory.resolve("cache"));
+        assertThatThrownBy(() -> with("mvn").fetch(cache.resolve(DuckDb.FILE)))
+                .hasMessageContainingAll("Cannot write to " + cache, "-Duser.home");
+    }
+
+    @Test
     void withoutMavenOneFileAndItsDirectoryAreNamed() {
         Path library = directory.resolve("cache").resolve(DuckDb.FILE);
         for (DuckDb failing : List.of(
