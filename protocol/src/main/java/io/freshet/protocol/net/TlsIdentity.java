@@ -9,6 +9,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -57,11 +58,18 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
 
     private void failed(Throwable cause) {
         parts.metrics().error("tls");
-        if (!(cause instanceof ClosedChannelException)) {
+        if (!isDisconnect(cause)) {
             Peer client = peer.get();
             parts.warn("TLS handshake with " + client.address() + " on listener " + client.listenerName() + " failed: "
                     + explain(cause));
         }
+    }
+
+    /** A client that leaves is no fault, whether the server notices it while reading or while writing. */
+    static boolean isDisconnect(Throwable cause) {
+        Throwable transport = cause.getCause();
+        return cause instanceof ClosedChannelException
+                || (transport instanceof IOException && !(transport instanceof SSLException));
     }
 
     private static String explain(Throwable cause) {
