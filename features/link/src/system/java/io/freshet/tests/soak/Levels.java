@@ -12,19 +12,21 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
 /** What must level off, measured after each round: the resources of node 1 by its JVM and the kernel, and the stores by their files. */
 final class Levels {
-    private static final double MAX_GROWTH = 1.25;
+    private static final double MAX_GROWTH = 1.1;
     private static final int MIB = 1 << 20;
 
     /** @param noise a growth that is ignored; infinite for what grows with the data */
@@ -45,7 +47,9 @@ final class Levels {
             MBeanServerConnection beans = jmx.getMBeanServerConnection();
             MemoryMXBean memory = getPlatformMXBean(beans, MemoryMXBean.class);
             memory.gc();
-            add("Heap after a collection (MiB)", 8, memory.getHeapMemoryUsage().getUsed() / MIB);
+            add("Heap after a collection (MiB)", 4, memory.getHeapMemoryUsage().getUsed() / MIB);
+            keep(beans, "gcClassHistogram");
+            keep(beans, "threadPrint");
             add(
                     "Direct memory (MiB)",
                     16,
@@ -65,7 +69,8 @@ final class Levels {
                 "Resident memory (MiB)",
                 32,
                 number(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") / 1024);
-        add("Segments in the metadata", 200, number(site.get(1, "/metrics"), "freshet_metadata_segments "));
+        // Between two compactions, each of about 45 streams collects up to 32 segments.
+        add("Segments in the metadata", 45 * 32 / 2.0, number(site.get(1, "/metrics"), "freshet_metadata_segments "));
         add(
                 "Metadata directory (KiB)",
                 16_384,
@@ -83,6 +88,16 @@ final class Levels {
                 "Backup (KiB)",
                 Double.POSITIVE_INFINITY,
                 kibibytes(buckets.resolve("backup").toFile()));
+    }
+
+    /** Appends the output of a diagnostic command to a log, which shows what has grown. */
+    private void keep(MBeanServerConnection beans, String command) throws Exception {
+        Object text = beans.invoke(
+                new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                command,
+                new Object[] {new String[0]},
+                new String[] {String[].class.getName()});
+        Files.writeString(site.log(command), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     private void add(String name, double noise, long value) {
