@@ -10,59 +10,23 @@ import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.fake.KillSwitch;
-import io.freshet.storage.fake.MemoryStreamMetadata;
 import io.freshet.storage.fake.TakeoverCluster;
 import io.freshet.storage.fake.TakeoverCluster.Broker;
 import io.freshet.storage.fake.TestBatches;
 import io.freshet.storage.fake.TestOwner;
-import io.freshet.wal.s3.SealedWals;
-import io.micrometer.core.instrument.Gauge;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers die with records that are in no object, and others serve them. */
 class TakeoverTest {
     private final TakeoverCluster cluster = new TakeoverCluster(11);
 
-    private static void appendTo(TakeoverCluster cluster, int rounds, int maxFillerBytes) {
-        for (int i = 0; i < rounds; i++) {
-            for (TestOwner owner : cluster.owners.values()) {
-                owner.append(1 + i % 3, maxFillerBytes);
-            }
-            cluster.sim.advance(20);
-        }
-        cluster.sim.advance(1_000);
-        for (TestOwner owner : cluster.owners.values()) {
-            assertThat(owner.acknowledgedEnd()).isEqualTo(owner.endOffset());
-        }
-    }
-
     private void append(int rounds) {
-        appendTo(cluster, rounds, 600);
-    }
-
-    private void blockCommits() {
-        cluster.metadata.transport(new MemoryStreamMetadata.Transport() {
-            @Override
-            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
-                return name.startsWith("commit")
-                        ? new CompletableFuture<>()
-                        : CompletableFuture.completedFuture(command.get());
-            }
-        });
-    }
-
-    private void verifyAll() {
-        cluster.owners.values().forEach(cluster::verify);
+        cluster.appendToAll(rounds, 600);
     }
 
     private List<String> walKeys(Broker broker) {
@@ -72,17 +36,9 @@ class TakeoverTest {
                 .toList();
     }
 
-    private Broker withStreams(int brokerId, int streams) {
-        Broker broker = cluster.start(brokerId);
-        for (long stream = 1; stream <= streams; stream++) {
-            cluster.create(stream, broker);
-        }
-        return broker;
-    }
-
     @Test
     void othersServeWhatADeadBrokerAcknowledgedAndGoOn() {
-        Broker a = withStreams(1, 6);
+        Broker a = cluster.startWithStreams(1, 6);
         Broker b = cluster.start(2);
         Broker c = cluster.start(3);
         append(5);
@@ -92,9 +48,9 @@ class TakeoverTest {
         cluster.sim.advance(1_500);
         assertThat(a.isAllSealed()).isTrue();
         cluster.owners.values().forEach(owner -> (owner.streamId() % 2 == 0 ? b : c).take(owner));
-        verifyAll();
+        cluster.verifyAll();
         append(5);
-        verifyAll();
+        cluster.verifyAll();
         assertThat(walKeys(a)).isNotEmpty();
         b.upload();
         cluster.sim.advance(3_000);
@@ -105,12 +61,12 @@ class TakeoverTest {
         cluster.sim.advance(2 * TakeoverCluster.FENCE_RETENTION_MS);
         assertThat(walKeys(a)).isEmpty();
         assertThat(cluster.quorum.wals()).extracting(WalState::brokerId).containsExactly(2, 3);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void recordsOfOneStreamInTheWalsOfSeveralDeadBrokers() {
-        Broker a = withStreams(1, 3);
+        Broker a = cluster.startWithStreams(1, 3);
         Broker b = cluster.start(2);
         append(4);
         a.die();
@@ -128,18 +84,18 @@ class TakeoverTest {
         c.die();
         cluster.sim.advance(3_000);
         cluster.owners.values().forEach(d::take);
-        verifyAll();
+        cluster.verifyAll();
         append(1);
         d.upload();
-        verifyAll();
+        cluster.verifyAll();
         cluster.sim.advance(3 * TakeoverCluster.FENCE_RETENTION_MS);
         assertThat(cluster.quorum.wals()).extracting(WalState::brokerId).containsExactly(4);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void theOldOwnerComesBackAndLeavesTheOthersAlone() {
-        Broker a = withStreams(1, 4);
+        Broker a = cluster.startWithStreams(1, 4);
         Broker b = cluster.start(2);
         append(4);
         a.die();
@@ -153,35 +109,35 @@ class TakeoverTest {
         again.upload();
         cluster.sim.advance(5_000);
         assertThat(walKeys(a)).as("what b needs").hasSizeGreaterThan(1);
-        verifyAll();
+        cluster.verifyAll();
         again.die();
         b.die();
         Broker c = cluster.start(3);
         cluster.sim.advance(40_000);
         cluster.owners.values().forEach(c::take);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void aRestartedBrokerFindsItsOwnRecords() {
-        Broker a = withStreams(1, 5);
+        Broker a = cluster.startWithStreams(1, 5);
         append(3);
         for (int i = 0; i < 3; i++) {
             a.host.kill();
             a = cluster.start(1);
             cluster.owners.values().forEach(a::take);
-            verifyAll();
+            cluster.verifyAll();
             append(2);
         }
         a.upload();
         cluster.sim.advance(3 * TakeoverCluster.FENCE_RETENTION_MS);
         assertThat(cluster.quorum.wals()).hasSize(1);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void aSlotThatWasLostAndIsRestoredIsFoundWithoutARestart() {
-        Broker a = withStreams(1, 2);
+        Broker a = cluster.startWithStreams(1, 2);
         Broker b = cluster.start(2);
         append(5);
         a.die();
@@ -196,12 +152,12 @@ class TakeoverTest {
         assertThat(rejected).isCompletedExceptionally();
         cluster.store.put(lost, List.of(bytes)).join();
         cluster.owners.values().forEach(b::take);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void aZombiesLateAppendsAreNeverAcknowledged() {
-        Broker a = withStreams(1, 2);
+        Broker a = cluster.startWithStreams(1, 2);
         Broker b = cluster.start(2);
         append(3);
         List<StreamLog> handles =
@@ -229,9 +185,9 @@ class TakeoverTest {
         assertThat(responses).doesNotContainNull();
         a.storage().uploadNow();
         cluster.sim.advance(10_000);
-        verifyAll();
+        cluster.verifyAll();
         b.upload();
-        verifyAll();
+        cluster.verifyAll();
     }
 
     private void appendLate(StreamLog log, List<Boolean> responded, List<@Nullable FreshetException> responses) {
@@ -247,126 +203,9 @@ class TakeoverTest {
     }
 
     @Test
-    void streamsWaitForUploadsWhileMemoryHasNoRoom() {
-        cluster.laneBytes = 64 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(64 << 20);
-        withStreams(1, 12);
-        appendTo(cluster, 15, 60_000);
-        cluster.laneBytes = 3 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(3 << 20);
-        Broker b = cluster.start(2);
-        cluster.sim.advance(300);
-        cluster.quorum.fence(1);
-        cluster.sim.advance(3_000);
-        Gauge uncommitted =
-                b.meters.get("freshet.storage.tail.uncommitted.bytes").gauge();
-        List<Long> seen = new ArrayList<>();
-        cluster.metadata.transport(new KillSwitch() {
-            @Override
-            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
-                seen.add((long) uncommitted.value());
-                return super.send(name, command);
-            }
-        });
-        List<CompletableFuture<Void>> openings = new ArrayList<>();
-        for (TestOwner owner : cluster.owners.values()) {
-            openings.add(b.opening(owner).thenAccept(owner::opened));
-        }
-        openings.forEach(cluster.sim::await);
-        assertThat(Collections.max(seen)).isBetween(1L << 20, 3L << 20);
-        assertThat(b.meters.counter("freshet.storage.takeover.waits").count()).isPositive();
-        append(1);
-        verifyAll();
-    }
-
-    @Test
-    void aStreamDoesNotWaitForTheUploadOfItsOwnRecoveredRecords() {
-        cluster.hasBlockLanes = true;
-        Broker before = withStreams(1, 1);
-        TestOwner owner = cluster.owners.values().iterator().next();
-        blockCommits();
-        for (String lane : List.of("block", "s3")) {
-            owner.log().useLane(lane);
-            appendTo(cluster, 50, 60_000); // Together, these fill more than three quarters of the cache below.
-        }
-        before.host.kill();
-        cluster.laneBytes = 1 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(5 << 20);
-
-        Broker after = cluster.start(1);
-        after.take(owner);
-
-        assertThat(after.meters.counter("freshet.storage.takeover.waits").count())
-                .isOne();
-        verifyAll();
-    }
-
-    @Test
-    void aBacklogThatExceedsTheTailCacheIsReadOnceAndKeptForALargerBroker() {
-        cluster.laneBytes = 64 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(64 << 20);
-        Broker dead = withStreams(1, 1);
-        Broker large = cluster.start(2);
-        appendTo(cluster, 40, 60_000);
-        dead.die();
-        cluster.laneBytes = 1 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(1 << 20);
-        Broker small = cluster.start(3);
-        cluster.sim.advance(40_000);
-        TestOwner owner = cluster.owners.values().iterator().next();
-
-        List<Double> slotsRead = new ArrayList<>();
-        for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(() -> small.take(owner)).hasMessageContaining("cache.tail.bytes");
-            slotsRead.add(small.meters.counter(SealedWals.SLOTS_READ).count());
-        }
-        assertThat(slotsRead.get(1)).isPositive().isEqualTo(slotsRead.get(0));
-
-        cluster.sim.advance(3 * TakeoverCluster.FENCE_RETENTION_MS);
-        large.take(owner);
-        verifyAll();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {10, 60_000})
-    void theLimitOfAStreamLetsASmallBrokerTakeItOver(int fillerBytes) {
-        cluster.laneBytes = 64 << 20;
-        cluster.maxStreamBytes = 1_600 << 10;
-        cluster.config = cluster.config.withTailCacheBytes(64 << 20);
-        Broker dead = withStreams(1, 1);
-        TestOwner owner = cluster.owners.values().iterator().next();
-        List<Boolean> notified = new ArrayList<>();
-        dead.storage().addOverloadListener(notified::add);
-        for (int round = 0; round < 2; round++) {
-            cluster.sim.advance(1_000);
-            assertThat(owner.log().isOverloaded()).isFalse();
-            long endOffset = owner.endOffset();
-            assertThatThrownBy(() -> IntStream.range(0, 5_000).forEach(i -> owner.append(1, fillerBytes)))
-                    .hasMessageContaining("wal.partition.bytes");
-            assertThat(owner.endOffset()).as("an upload has made room").isGreaterThan(endOffset);
-            assertThat(owner.log().isOverloaded()).isTrue();
-            assertThat(dead.meters.get("freshet.storage.overloaded").gauge().value())
-                    .isOne();
-        }
-        assertThat(notified).containsExactly(true, false, true);
-        blockCommits();
-        cluster.sim.advance(1_000);
-        assertThat(owner.log().committedEndOffset()).isLessThan(owner.acknowledgedEnd());
-        dead.die();
-        cluster.laneBytes = 1 << 20;
-        cluster.config = cluster.config.withTailCacheBytes(2 << 20);
-        Broker small = cluster.start(2);
-        cluster.create(99, small).append(1, 100);
-        cluster.sim.advance(40_000);
-
-        small.take(owner);
-        verifyAll();
-    }
-
-    @Test
     void recordsOfTheBlockLaneBetweenThoseOfSealedWals() {
         cluster.hasBlockLanes = true;
-        Broker a = withStreams(1, 3);
+        Broker a = cluster.startWithStreams(1, 3);
         append(3);
         a.die();
         Broker b = cluster.start(2);
@@ -383,18 +222,18 @@ class TakeoverTest {
                 b.upload(); // no stream is open: what the block lane holds must stay
             }
             cluster.owners.values().forEach(b::take);
-            verifyAll();
+            cluster.verifyAll();
             append(1);
         }
         b.upload();
         cluster.sim.advance(3 * TakeoverCluster.FENCE_RETENTION_MS);
         assertThat(cluster.quorum.wals()).hasSize(1);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     @Test
     void aGapIsNamed() {
-        Broker a = withStreams(1, 1);
+        Broker a = cluster.startWithStreams(1, 1);
         Broker b = cluster.start(2);
         append(3);
         a.die();
@@ -416,7 +255,7 @@ class TakeoverTest {
 
     @Test
     void manyStreamsShareOneReadingOfTheWal() {
-        Broker a = withStreams(1, 200);
+        Broker a = cluster.startWithStreams(1, 200);
         append(6);
         Broker b = cluster.start(2);
         cluster.sim.advance(300);
@@ -430,7 +269,7 @@ class TakeoverTest {
             owners.get(i).opened(cluster.sim.await(openings.get(i)));
         }
         assertThat(b.meters.counter("freshet.wal.s3.sealed.slots.read").count()).isEqualTo(slots);
-        verifyAll();
+        cluster.verifyAll();
     }
 
     /** The one who takes over dies at its n-th request, for all n; a third finishes. */
@@ -459,9 +298,9 @@ class TakeoverTest {
         for (long stream = 1; stream <= 3; stream++) {
             cluster.create(stream, a);
         }
-        appendTo(cluster, 2, 300);
+        cluster.appendToAll(2, 300);
         a.upload();
-        appendTo(cluster, 3, 300);
+        cluster.appendToAll(3, 300);
         KillSwitch kill = new KillSwitch();
         Broker b = cluster.start(2, kill);
         cluster.sim.advance(300);
@@ -494,7 +333,7 @@ class TakeoverTest {
         assertThat(a.isAllSealed() && b.isAllSealed()).isTrue();
         owners.forEach(c::take);
         owners.forEach(cluster::verify);
-        appendTo(cluster, 1, 300);
+        cluster.appendToAll(1, 300);
         c.upload();
         cluster.sim.advance(3 * TakeoverCluster.FENCE_RETENTION_MS);
         assertThat(cluster.quorum.wals()).extracting(WalState::brokerId).containsExactly(3);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.storage.fake;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamLog;
@@ -89,6 +91,31 @@ public final class TakeoverCluster {
         if (!found.equals(owner.expected(start, owner.endOffset()))) {
             throw new AssertionError("Stream " + owner.streamId() + " reads otherwise than it was written");
         }
+    }
+
+    public void appendToAll(int rounds, int maxFillerBytes) {
+        for (int i = 0; i < rounds; i++) {
+            for (TestOwner owner : owners.values()) {
+                owner.append(1 + i % 3, maxFillerBytes);
+            }
+            sim.advance(20);
+        }
+        sim.advance(1_000);
+        for (TestOwner owner : owners.values()) {
+            assertThat(owner.acknowledgedEnd()).isEqualTo(owner.endOffset());
+        }
+    }
+
+    public void verifyAll() {
+        owners.values().forEach(this::verify);
+    }
+
+    public Broker startWithStreams(int brokerId, int streams) {
+        Broker broker = start(brokerId);
+        for (long stream = 1; stream <= streams; stream++) {
+            create(stream, broker);
+        }
+        return broker;
     }
 
     /** Records that the block lane of a broker holds, committed or not. */
