@@ -69,8 +69,7 @@ final class Levels {
                 "Resident memory (MiB)",
                 32,
                 number(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") / 1024);
-        // Between two compactions, each of about 45 streams collects up to 32 segments.
-        add("Segments in the metadata", 45 * 32 / 2.0, number(site.get(1, "/metrics"), "freshet_metadata_segments "));
+        add("Segments in the metadata", 200, number(site.get(1, "/metrics"), "freshet_metadata_segments "));
         add(
                 "Metadata directory (KiB)",
                 16_384,
