@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.format.ObjectFooter;
@@ -13,6 +14,7 @@ import io.freshet.storage.format.ObjectIndex;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +37,8 @@ public final class IndexCache {
     /** Longer tails are read one at a time. Objects without state blocks can have tens of megabytes of producer state in theirs. */
     private static final int MAX_CONCURRENT_TAIL_BYTES = 4 << 20;
 
+    private static final Duration MAX_INPUT_IDLE = Duration.ofMinutes(10);
+
     private final ObjectStore store;
     private final int tailHintBytes;
     private final Cache<Long, ObjectIndex> indexes;
@@ -55,12 +59,27 @@ public final class IndexCache {
      * @param tailHintBytes how much of an object's end is read at first
      */
     public IndexCache(ObjectStore store, long maxHeapBytes, int tailHintBytes, MeterRegistry registry) {
+        this(store, Caffeine.newBuilder().maximumWeight(maxHeapBytes), tailHintBytes, registry);
+    }
+
+    /** For the inputs of compaction. They are soon deleted, so an index that has not been used for some minutes is dropped. */
+    public static IndexCache ofInputs(
+            ObjectStore store, long maxHeapBytes, int tailHintBytes, Clock clock, MeterRegistry registry) {
+        return new IndexCache(
+                store,
+                Caffeine.newBuilder()
+                        .maximumWeight(maxHeapBytes)
+                        .expireAfterAccess(MAX_INPUT_IDLE)
+                        .ticker(clock::nanoTime),
+                tailHintBytes,
+                registry);
+    }
+
+    private IndexCache(ObjectStore store, Caffeine<Object, Object> limits, int tailHintBytes, MeterRegistry registry) {
         this.store = store;
         this.tailHintBytes = Math.max(ObjectFormat.FOOTER_BYTES, tailHintBytes);
         opens = registry.counter("freshet.indexcache.opens");
-        indexes = Caffeine.newBuilder()
-                .maximumWeight(maxHeapBytes)
-                .weigher((Long id, ObjectIndex index) -> (int) Math.min(Integer.MAX_VALUE, index.heapBytes()))
+        indexes = limits.weigher((Long id, ObjectIndex index) -> (int) Math.min(Integer.MAX_VALUE, index.heapBytes()))
                 .executor(Runnable::run)
                 .build();
     }

@@ -43,6 +43,6 @@ public record CompactionParts(
         long brokerEpoch) {
     /** A cache for the indexes of inputs. */
     IndexCache indexes(long maxHeapBytes, int tailHintBytes) {
-        return new IndexCache(objectStore, maxHeapBytes, tailHintBytes, meters);
+        return IndexCache.ofInputs(objectStore, maxHeapBytes, tailHintBytes, clock, meters);
     }
 }

@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.fake.DeferredReads;
+import io.freshet.storage.fake.SimRuntime;
 import io.freshet.storage.fake.TestObjectStore;
 import io.freshet.storage.format.ObjectEncoder;
 import io.freshet.storage.format.ObjectIndex;
@@ -36,6 +37,23 @@ class IndexCacheTest {
             inFlight.remove().run();
             assertThat(index).isCompleted();
         }
+    }
+
+    @Test
+    void onlyInputsInUseAreKept() {
+        SimRuntime sim = new SimRuntime(1);
+        IndexCache cache = IndexCache.ofInputs(store, 64 << 20, 4096, sim, new SimpleMeterRegistry());
+        for (long objectId = 1; objectId <= 2; objectId++) {
+            putObject(objectId);
+            cache.open(objectId).join();
+        }
+
+        for (int minute = 0; minute < 11; minute++) {
+            sim.advance(60_000);
+            assertThat(cache.known(1)).isNotNull();
+        }
+
+        assertThat(cache.known(2)).isNull();
     }
 
     private void putObject(long objectId) {
