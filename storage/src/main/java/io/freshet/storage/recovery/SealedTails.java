@@ -252,8 +252,9 @@ public final class SealedTails {
 
         private long waitingLimitBytes() {
             if (opening.tail().uncommittedPayloadBytes() > 0) {
-                // Its recovered records cannot be uploaded before it is open, so waiting might never end.
-                return Long.MAX_VALUE;
+                // Its recovered records cannot be uploaded before it is open. They fit in the cache, and so do the
+                // needed ones.
+                return 2 * memory.limitBytes();
             }
             // Under a steady load, other streams always have some uncommitted bytes.
             long othersBytes = memory.limitBytes() - roomBytes();
