@@ -3,25 +3,42 @@ package io.freshet.tests.soak;
 
 import io.freshet.tests.nemesis.FaultProxy.Fault;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /** The faults of a soak run. Node 1 is never killed or paused, because a restart would hide its leaks. */
-record Faults(Site site, Journal journal, Random random) {
+final class Faults {
     private static final Duration SHORT = Duration.ofSeconds(20);
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<Fault> STORE_FAULTS =
             List.of(Fault.GONE, Fault.HANGS, Fault.SLOW_DOWN, Fault.ANSWER_LOST, Fault.BODY_CUT, Fault.SLOW);
 
+    private final Site site;
+    private final Journal journal;
+    private final Random random;
+    private final List<Journal.Action> pending = new ArrayList<>();
+
+    Faults(Site site, Journal journal, Random random) {
+        this.site = site;
+        this.journal = journal;
+        this.random = random;
+    }
+
+    /** Injects a random fault. None is repeated before all have occurred. */
     void any() throws Exception {
-        Fault fault = STORE_FAULTS.get(random.nextInt(STORE_FAULTS.size()));
-        switch (random.nextInt(4)) {
-            case 0 -> kill(List.of(2 + random.nextInt(2)));
-            case 1 -> pause(2 + random.nextInt(2));
-            case 2 -> failStore(0, fault);
-            default -> failStore(1 + random.nextInt(Stores.EXPRESS_STORES), fault);
+        if (pending.isEmpty()) {
+            for (int id : List.of(2, 3)) {
+                pending.add(() -> kill(List.of(id)));
+                pending.add(() -> pause(id));
+            }
+            for (Fault fault : STORE_FAULTS) {
+                pending.add(() -> failStore(0, fault));
+                pending.add(() -> failStore(1 + random.nextInt(Stores.EXPRESS_STORES), fault));
+            }
         }
+        pending.remove(random.nextInt(pending.size())).run();
     }
 
     void kill(List<Integer> ids) throws Exception {

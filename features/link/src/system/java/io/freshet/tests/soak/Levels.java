@@ -3,12 +3,13 @@ package io.freshet.tests.soak;
 
 import static java.lang.management.ManagementFactory.getPlatformMXBean;
 import static java.lang.management.ManagementFactory.getPlatformMXBeans;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import com.sun.tools.attach.VirtualMachine;
 import java.io.File;
+import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
-import java.lang.management.MemoryMXBean;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
@@ -25,7 +32,7 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
 /** What must level off, measured after each round: the resources of node 1 by its JVM and the kernel, and the stores by their files. */
-final class Levels {
+final class Levels implements AutoCloseable {
     private static final double MAX_GROWTH = 1.1;
     private static final int MIB = 1 << 20;
 
@@ -35,8 +42,24 @@ final class Levels {
     private final Site site;
     private final Map<Figure, List<Long>> series = new LinkedHashMap<>();
 
+    /** Segments accumulate for minutes and are then compacted at once, so a single sample says little. */
+    private final BlockingQueue<Long> segmentCounts = new LinkedBlockingQueue<>();
+
+    private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+
     Levels(Site site) {
         this.site = site;
+        sampler.scheduleWithFixedDelay(this::sampleSegments, 0, 30, TimeUnit.SECONDS);
+    }
+
+    private void sampleSegments() {
+        try {
+            segmentCounts.add(number(site.get(1, "/metrics"), "freshet_metadata_segments "));
+        } catch (IOException | NoSuchElementException e) {
+            System.out.println("No segment count from node 1: " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @SuppressWarnings("BanJNDI") // The peer is a child process of the test.
@@ -45,10 +68,10 @@ final class Levels {
         VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));
         try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {
             MBeanServerConnection beans = jmx.getMBeanServerConnection();
-            MemoryMXBean memory = getPlatformMXBean(beans, MemoryMXBean.class);
-            memory.gc();
-            add("Heap after a collection (MiB)", 4, memory.getHeapMemoryUsage().getUsed() / MIB);
-            keep(beans, "gcClassHistogram");
+            // The last line has the bytes of all live objects. The heap's usage would include garbage after a
+            // concurrent collection.
+            String histogram = keep(beans, "gcClassHistogram").strip();
+            add("Live heap (MiB)", 4, Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / MIB);
             keep(beans, "threadPrint");
             add(
                     "Direct memory (MiB)",
@@ -69,7 +92,11 @@ final class Levels {
                 "Resident memory (MiB)",
                 32,
                 number(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") / 1024);
-        add("Segments in the metadata", 200, number(site.get(1, "/metrics"), "freshet_metadata_segments "));
+        List<Long> counts = new ArrayList<>();
+        segmentCounts.drainTo(counts);
+        assertThat(counts).as("segment counts").isNotEmpty();
+        Files.writeString(site.log("segments"), counts + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        add("Segments in the metadata, mean", 200, Math.round(mean(counts)));
         add(
                 "Metadata directory (KiB)",
                 16_384,
@@ -89,14 +116,15 @@ final class Levels {
                 kibibytes(buckets.resolve("backup").toFile()));
     }
 
-    /** Appends the output of a diagnostic command to a log, which shows what has grown. */
-    private void keep(MBeanServerConnection beans, String command) throws Exception {
+    /** Returns the output of a diagnostic command, and appends it to a log that shows what has grown. */
+    private String keep(MBeanServerConnection beans, String command) throws Exception {
         Object text = beans.invoke(
                 new ObjectName("com.sun.management:type=DiagnosticCommand"),
                 command,
                 new Object[] {new String[0]},
                 new String[] {String[].class.getName()});
         Files.writeString(site.log(command), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        return text.toString();
     }
 
     private void add(String name, double noise, long value) {
@@ -139,5 +167,10 @@ final class Levels {
 
     private static double mean(List<Long> values) {
         return values.stream().mapToLong(Long::longValue).average().orElse(0);
+    }
+
+    @Override
+    public void close() {
+        sampler.shutdownNow();
     }
 }

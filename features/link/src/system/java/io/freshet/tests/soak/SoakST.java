@@ -63,15 +63,16 @@ class SoakST {
             try (Admin admin = site.administrator().admin()) {
                 site.security().createApplicationUser(admin);
             }
-            Levels levels = new Levels(site);
+            List<String> growing;
             List<String> lasting = new ArrayList<>(List.of(Migration.TOPIC, Operations.UNDELETED));
             try (Migration migration = new Migration(site, kafka, release.distribution());
-                    Applications applications = new Applications(site)) {
+                    Applications applications = new Applications(site);
+                    Levels levels = new Levels(site)) {
                 lasting.addAll(runRounds(site, operations, migration, applications, levels));
                 applications.finishAndVerify();
                 migration.finishAndVerify();
+                growing = levels.growing();
             }
-            List<String> growing = levels.growing();
             operations.verifyStoredData();
             operations.restore(lasting);
             operations.verifyStoredData();
