@@ -122,17 +122,20 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                             ? "Node " + voter + " runs on a new disk, so replace the voter. See " + REPLACE_VOTER
                             : "Restart node " + voter + ". The quorum requires a majority of its voters"));
         }
-        for (int id : quorum.observers()) {
-            // With an odd number of voters, one more would not make the quorum safer.
-            if (quorum.voters().size() % 2 == 0
-                    && !quorum.voters().contains(id)
-                    && metadata.image().cluster().controllers().containsKey(id)) {
+        List<Integer> candidates = quorum.observers().stream()
+                .filter(id -> !quorum.voters().contains(id))
+                .filter(metadata.image().cluster().controllers()::containsKey)
+                .toList();
+        // With an odd number of voters, it takes two more to make the quorum safer.
+        if (quorum.voters().size() % 2 == 0 || candidates.size() >= 2) {
+            for (int id : candidates) {
                 problems.add(Problem.note(
                         "voter",
                         id,
                         "Controller " + id + " is not a voter, so the metadata quorum has only "
                                 + quorum.voters().size(),
-                        "Add it with bin/kafka-metadata-quorum.sh add-controller. See " + REPLACE_VOTER));
+                        "Add it with bin/kafka-metadata-quorum.sh add-controller, or unregister it if it is no longer a"
+                                + " controller. See " + REPLACE_VOTER));
             }
         }
         return problems;
