@@ -166,7 +166,7 @@ public final class ClusterHealth implements AutoCloseable {
                 .noneMatch(other ->
                         !other.fenced() && other.id() < context.config().nodeId());
         if (!isWatcher && !broker.hasComplaints()) {
-            gauge.register(List.of(), true);
+            gauge.register(List.of());
             return;
         }
         problems()
@@ -175,7 +175,7 @@ public final class ClusterHealth implements AutoCloseable {
                             if (isWatcher || found.contains(ClusterChecks.noLeader())) {
                                 publish(found);
                             } else {
-                                gauge.register(List.of(), true);
+                                gauge.register(List.of());
                             }
                         },
                         executor)
@@ -189,12 +189,10 @@ public final class ClusterHealth implements AutoCloseable {
     private void publish(List<Problem> problems) {
         Map<String, Problem> present = new LinkedHashMap<>();
         problems.forEach(problem -> present.putIfAbsent(PROBLEM_KEY + problem.key(), problem));
-        gauge.register(
-                present.values().stream()
-                        .<MultiGauge.Row<?>>map(problem ->
-                                MultiGauge.Row.of(Tags.of("check", problem.check(), "subject", problem.subject()), 1))
-                        .toList(),
-                true);
+        gauge.register(present.values().stream()
+                .<MultiGauge.Row<?>>map(problem ->
+                        MultiGauge.Row.of(Tags.of("check", problem.check(), "subject", problem.subject()), 1))
+                .toList());
         Map<String, Event> open = new TreeMap<>();
         events.all().stream()
                 .filter(event -> event.key().startsWith(PROBLEM_KEY))
