@@ -39,6 +39,7 @@ public final class StreamTail {
     private final TailAccess access;
     private final ParkedRecords parked = new ParkedRecords();
 
+    private volatile TailMemory.Handle handle = new TailMemory.Handle(this);
     private volatile long startOffset;
     private volatile long committedEndOffset;
     private volatile long durableEndOffset;
@@ -206,6 +207,8 @@ public final class StreamTail {
 
     /** Evicts all that is committed. */
     void evictAll() {
+        handle.clear();
+        handle = new TailMemory.Handle(this);
         evict(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
@@ -492,7 +495,7 @@ public final class StreamTail {
             spans.forgetBelow(newCommittedEnd);
             plannedEndOffset = Math.max(plannedEndOffset, newCommittedEnd);
         }
-        memory.committed(this, newCommittedEnd);
+        memory.committed(handle, newCommittedEnd);
     }
 
     /** LSN of the oldest durable record in the lane of index {@code lane} that is not committed; {@link Long#MAX_VALUE} if there is none. */

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Byte budget of all streams' tails. It accounts for memory rather than payload: the objects of each entry, and the full size of each
@@ -23,7 +24,25 @@ public final class TailMemory {
     /** Evicted by one call beyond what is over the budget, when entries leave but the memory they share stays in use. */
     private static final long STEP_BYTES = 1 << 20;
 
-    private record Evictable(StreamTail tail, long endOffset) {}
+    private record Evictable(Handle handle, long endOffset) {}
+
+    /** The way from the eviction queue to a tail. The queue shrinks only when the cache is full, so it must not keep closed partitions. */
+    static final class Handle {
+        private volatile @Nullable StreamTail tail;
+
+        Handle(StreamTail tail) {
+            this.tail = tail;
+        }
+
+        void clear() {
+            tail = null;
+        }
+
+        private long evict(long upTo, long bytes) {
+            StreamTail present = tail;
+            return present == null ? 0 : present.evict(upTo, bytes);
+        }
+    }
 
     private final long limitBytes;
     private final TailSlabs slabs = new TailSlabs();
@@ -106,7 +125,7 @@ public final class TailMemory {
     }
 
     /** Entries of {@code tail} below {@code endOffset} may be evicted from now on. */
-    void committed(StreamTail tail, long endOffset) {
+    void committed(Handle tail, long endOffset) {
         heldBytes.addAndGet(EVICTABLE_BYTES);
         evictable.add(new Evictable(tail, endOffset));
     }
@@ -140,7 +159,7 @@ public final class TailMemory {
                         return;
                     }
                     long wanted = Math.min(excess, left);
-                    long evicted = oldest.tail().evict(oldest.endOffset(), wanted);
+                    long evicted = oldest.handle().evict(oldest.endOffset(), wanted);
                     left -= evicted;
                     if (evicted < wanted) {
                         evictable.poll();

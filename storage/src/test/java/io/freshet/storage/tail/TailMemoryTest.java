@@ -16,7 +16,9 @@ import io.freshet.wal.WriteAheadLog;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.PhantomReference;
+import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,21 @@ class TailMemoryTest {
         assertThat(tails.memory.uncommittedBytes()).isEqualTo(tails.memory.totalBytes());
         tails.dropAll();
         assertThat(tails.memory.uncommittedBytes()).isZero();
+    }
+
+    @Test
+    void aClosedStreamIsNotKeptByACacheThatNeverFills() {
+        Tails tails = new Tails(64 * MIB, 1);
+        tails.append(0, copyOf(TestBatches.batch(0, 1, 0, BATCH_BYTES, random)));
+        tails.commitAll();
+        WeakReference<StreamTail> tail = new WeakReference<>(tails.tails.get(0));
+
+        tails.dropAll();
+        tails.tails.clear();
+        collectGarbage();
+
+        assertThat(tail.get()).isNull();
+        Reference.reachabilityFence(tails);
     }
 
     @Test
