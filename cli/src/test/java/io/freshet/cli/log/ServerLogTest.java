@@ -65,6 +65,19 @@ class ServerLogTest {
     }
 
     @Test
+    void aShareConsumerThatLeavesAfterItsPartitionMovedIsNoError() throws IOException {
+        var log = context.getLogger("kafka.server.share.SharePartitionManager");
+
+        log.error(
+                "No share partition found for groupId {} topicPartition {} while releasing acquired topic partitions",
+                "workers",
+                "jobs-0");
+        log.warn("Anything else");
+
+        assertThat(events()).extracting(event -> event.get("message").asText()).containsExactly("Anything else");
+    }
+
+    @Test
     void eachEventIsOneLineOfJson() throws IOException {
         String text = "\"a\"\\\n\t\u0001 é ${env:HOME} %n";
 
