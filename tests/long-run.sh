@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests that are too long for CI, one part after the other; all parts take about seven hours. Arguments select parts.
 # A failed part does not stop the others. The exit code is 1 if any part failed.
+# A part also fails if a system test is skipped because a program is missing. On Debian, .ci/install installs them all.
 #
 #   system      the system tests that are marked @LongRun
 #   soak        all features at once on a secured cluster for MINUTES (120) minutes, from the last release to a restore
@@ -22,27 +23,31 @@ all=(system soak sources migrations ecosystem registry kafka seeds kills faults 
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
+# system_tests CLASSES [OPTION...] fails if a test fails or is skipped.
+system_tests() {
+  find . -path '*/target/*-reports' -type d -prune -exec rm -rf {} + &&
+    mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+      -Dit.test="$1" "${@:2}" &&
+    .ci/report --selected
+}
+
 run_system() {
   local classes
   classes=$(grep -rlx --include='*.java' ' *@LongRun' tests/src features | sed 's|.*/||; s|\.java$||' | grep -vx SoakST | paste -sd,)
-  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dit.test="$classes"
+  system_tests "$classes"
 }
 run_soak() {
   tests/clients/install-python.sh && tests/clients/install-python.sh aiokafka &&
-    mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-      -Dit.test=SoakST -Dfreshet.soak.minutes="${MINUTES:-120}" -Dtest.forks=1
+    system_tests SoakST -Dfreshet.soak.minutes="${MINUTES:-120}" -Dtest.forks=1
 }
 run_sources() {
   local release
   for release in ${RELEASES:-3.9.1}; do
-    mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-      -Dit.test=OldSourceST -Dfreshet.link.kafka="$release" || return
+    system_tests OldSourceST -Dfreshet.link.kafka="$release" || return
   done
 }
 migrate() {
-  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dit.test=RandomMigrationST -Dfreshet.link.brokers="$1" -Dfreshet.link.seed="$2" -Dfreshet.link.seeds="$3" -Dtest.forks=1
+  system_tests RandomMigrationST -Dfreshet.link.brokers="$1" -Dfreshet.link.seed="$2" -Dfreshet.link.seeds="$3" -Dtest.forks=1
 }
 run_migrations() {
   local first=${FIRST_SEED:-1} seeds=${SEEDS:-200} status=0
@@ -63,18 +68,15 @@ run_express() {
 }
 run_clouds() {
   tests/clients/install-clouds.sh &&
-    mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-      -Dit.test='CheckerST#clientsSeeNoAnomalyOnOtherClouds' -Dfreshet.check.seconds=$((${MINUTES:-10} * 60))
+    system_tests 'CheckerST#clientsSeeNoAnomalyOnOtherClouds' -Dfreshet.check.seconds=$((${MINUTES:-10} * 60))
 }
 run_fuzz() {
-  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dit.test=BadInputIT,AmplificationST -Dfuzz.seed="$RANDOM$RANDOM" -Dfuzz.requests=100000 -Dfuzz.amplified=100000 -Dtest.forks=1 -Dtest.jit=
+  system_tests BadInputIT,AmplificationST -Dfuzz.seed="$RANDOM$RANDOM" -Dfuzz.requests=100000 -Dfuzz.amplified=100000 -Dtest.forks=1 -Dtest.jit=
 }
 run_parsers() { tests/fuzz-parsers.sh; }
 run_kills() {
   # The tests keep every acknowledged record's position in memory. Servers run with the JVM options of a release.
-  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dit.test=KillNineST,WalLanesST,TablesST,WriterKillsST,TableEnginesST -Dfreshet.kill.rounds="$kills" -Dfreshet.table.kills="$kills" \
+  system_tests KillNineST,WalLanesST,TablesST,WriterKillsST,TableEnginesST -Dfreshet.kill.rounds="$kills" -Dfreshet.table.kills="$kills" \
     -Dtest.forks=1 -Dtest.jit= -Dtest.heap=12g
 }
 
