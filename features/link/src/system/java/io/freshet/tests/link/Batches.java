@@ -13,10 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.Node;
@@ -47,10 +44,6 @@ public final class Batches {
             boolean isControl,
             boolean isTransactional,
             int contentHash) {
-        boolean replaces(Batch ours) {
-            return producerId != ours.producerId && (producerId == FEED_PRODUCER_ID || ours.isTransactional);
-        }
-
         Batch withoutProducer() {
             return new Batch(baseOffset, lastOffset, 0, -1, -1, isControl, false, contentHash);
         }
@@ -72,18 +65,11 @@ public final class Batches {
         assertThat(actual.keySet()).as("partitions of %s", topic).isEqualTo(expected.keySet());
         expected.forEach((partition, batches) -> {
             List<Batch> copies = requireNonNull(actual.get(partition));
-            int common = Math.min(batches.size(), copies.size());
-            // Each cluster allocates its own IDs, so a producer of the feed can have the ID of one of those that it
-            // replaces.
-            Set<Long> feed = IntStream.range(0, common)
-                    .filter(i -> batches.get(i).replaces(copies.get(i)))
-                    .mapToObj(i -> batches.get(i).producerId)
-                    .collect(Collectors.toSet());
-            for (int i = 0; i < common; i++) {
+            for (int i = 0; i < Math.min(batches.size(), copies.size()); i++) {
                 Batch theirs = batches.get(i);
                 Batch ours = copies.get(i);
-                boolean isReplaced =
-                        theirs.replaces(ours) || (ours.isTransactional && feed.contains(theirs.producerId));
+                boolean isReplaced = theirs.producerId != ours.producerId
+                        && (theirs.producerId == FEED_PRODUCER_ID || ours.isTransactional);
                 assertThat(isReplaced ? ours.withoutProducer() : ours)
                         .as("%s-%d", topic, partition)
                         .isEqualTo(isReplaced ? theirs.withoutProducer() : theirs);

@@ -45,7 +45,16 @@ public final class LinkedCluster implements AutoCloseable {
 
     /** The links as broker 1 has applied them. */
     public LinkStore store() throws ReflectiveOperationException {
-        return new LinkStore((MetadataNode) field(field(brokers.server(1), "wired"), "metadata"));
+        return new LinkStore(metadata());
+    }
+
+    /** Moves this cluster's producer IDs above those of a new source, as {@code freshet link create} does. */
+    public void separateProducerIds() throws Exception {
+        metadata().controller().skipProducerIds(0).get();
+    }
+
+    private MetadataNode metadata() throws ReflectiveOperationException {
+        return (MetadataNode) field(field(brokers.server(1), "wired"), "metadata");
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

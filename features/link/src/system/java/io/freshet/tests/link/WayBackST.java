@@ -60,6 +60,7 @@ class WayBackST {
     void start(@TempDir Path directory) throws Exception {
         source = SourceKafka.start(directory.resolve("kafka"));
         cluster = new LinkedCluster(directory.resolve("freshet"), 2, Map.of());
+        cluster.separateProducerIds();
         cluster.putLink(source, Link.Selection.NONE);
     }
 
@@ -164,6 +165,9 @@ class WayBackST {
         configureSource(topic, "max.message.bytes", "1000000");
         awaitStatuses(topic, 2, status -> status.fedOffset() == (status.partition() == 0 ? 75 : 72));
         Batches.assertEqual(source.admin(), cluster.admin(), topic);
+        assertThat(Batches.of(cluster.admin(), topic).get(0))
+                .as("IDs that the source cannot have assigned")
+                .allMatch(batch -> batch.producerId() > Integer.MAX_VALUE);
         assertThat(compare(topic, Scope.FULL)).allMatch(found -> found.matches() && found.records() >= 72);
 
         awaitDrained(topic, 2, cluster.setPhase(topic, Phase.RETURNING).epoch());
