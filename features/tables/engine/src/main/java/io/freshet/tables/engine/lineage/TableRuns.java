@@ -40,6 +40,7 @@ final class TableRuns {
     private long readNanos;
     private long sentNanos;
     private long sentMs;
+    private long sentRows;
 
     /** As of the previous event of the run. */
     private Optional<TableView> sent = Optional.empty();
@@ -104,8 +105,10 @@ final class TableRuns {
         return !news.isEnded();
     }
 
+    /** The catalog shows a snapshot before the publisher reports its rows, so an event can have one without the other. */
     private boolean hasUnsentRows() {
-        return !watch.view().flatMap(TableView::snapshotId).equals(sent.flatMap(TableView::snapshotId));
+        return (run != null && run.rows() != sentRows)
+                || !watch.view().flatMap(TableView::snapshotId).equals(sent.flatMap(TableView::snapshotId));
     }
 
     private boolean isWorthSending(boolean isDue) {
@@ -131,6 +134,7 @@ final class TableRuns {
             return;
         }
         sent = watch.view();
+        sentRows = run.rows();
         sentNanos = clock.nanoTime();
         sentMs = Math.max(sentMs + 1, clock.wallMs()); // receivers order events by time
         Map<Integer, PartitionProgress> now = sent.map(TableView::partitions).orElse(Map.of());

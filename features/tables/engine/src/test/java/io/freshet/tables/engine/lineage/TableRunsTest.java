@@ -11,6 +11,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.schemas.formats.client.TestRegistry;
 import io.freshet.tables.api.LineageSettings;
 import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.CommitReport;
 import io.freshet.tables.engine.OrdersTable;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
@@ -142,6 +143,10 @@ class TableRunsTest {
         return sources;
     }
 
+    private static Long rows(RunEvent event) {
+        return event.getOutputs().get(0).getOutputFacets().getOutputStatistics().getRowCount();
+    }
+
     private static String version(RunEvent event) {
         return event.getOutputs().get(0).getFacets().getVersion().getDatasetVersion();
     }
@@ -201,13 +206,23 @@ class TableRunsTest {
         assertThat(List.of(running, end))
                 .map(event -> event.getRun().getRunId())
                 .containsOnly(start.getRun().getRunId());
-        assertThat(end.getOutputs()
-                        .get(0)
-                        .getOutputFacets()
-                        .getOutputStatistics()
-                        .getRowCount())
-                .isEqualTo(4);
+        assertThat(rows(end)).isEqualTo(4);
         assertThat(runs.step()).isFalse();
+    }
+
+    @Test
+    void rowsThatAreReportedAfterTheirSnapshotGetAnEvent() {
+        publish(0, "{\"id\":1}");
+        oneAfter(0, "START topics.orders 0:0-1 1:0-0");
+        List<CommitReport> commits = new ArrayList<>();
+        orders.add(0, "{\"id\":2}");
+        orders.publish(TypeMapping.V2, commits::add);
+        assertThat(rows(oneAfter(300, "RUNNING topics.orders 0:1-2 1:0-0"))).isOne();
+
+        commits.forEach(activity::committed);
+
+        assertThat(rows(oneAfter(300, "RUNNING topics.orders 0:2-2 1:0-0"))).isEqualTo(2);
+        assertThat(after(300)).isEmpty();
     }
 
     @Test
