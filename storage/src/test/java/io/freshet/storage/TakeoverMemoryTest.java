@@ -37,22 +37,7 @@ class TakeoverMemoryTest {
         cluster.sim.advance(300);
         cluster.quorum.fence(1);
         cluster.sim.advance(3_000);
-        Gauge uncommitted =
-                b.meters.get("freshet.storage.tail.uncommitted.bytes").gauge();
-        List<Long> seen = new ArrayList<>();
-        cluster.metadata.transport(new KillSwitch() {
-            @Override
-            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
-                seen.add((long) uncommitted.value());
-                return super.send(name, command);
-            }
-        });
-        List<CompletableFuture<Void>> openings = new ArrayList<>();
-        for (TestOwner owner : cluster.owners.values()) {
-            openings.add(b.opening(owner).thenAccept(owner::opened));
-        }
-        openings.forEach(cluster.sim::await);
-        assertThat(Collections.max(seen)).isBetween(1L << 20, 3L << 20);
+        assertThat(mostUncommittedWhileOpening(b)).isBetween(1L << 20, 3L << 20);
         assertThat(b.meters.counter("freshet.storage.takeover.waits").count()).isPositive();
         cluster.appendToAll(1, 600);
         cluster.verifyAll();
@@ -77,6 +62,24 @@ class TakeoverMemoryTest {
 
         assertThat(after.meters.counter("freshet.storage.takeover.waits").count())
                 .isOne();
+        cluster.verifyAll();
+    }
+
+    @Test
+    void streamsWithRecoveredRecordsTakeAtMostTwiceTheTailCache() {
+        cluster.hasBlockLanes = true;
+        cluster.config = cluster.config.withTailCacheBytes(64 << 20);
+        Broker before = cluster.startWithStreams(1, 12);
+        blockCommits();
+        cluster.owners.values().forEach(owner -> owner.log().useLane("block"));
+        cluster.appendToAll(1, 600);
+        cluster.owners.values().forEach(owner -> owner.log().useLane("s3"));
+        cluster.appendToAll(19, 60_000);
+        before.host.kill();
+        cluster.laneBytes = 1 << 20;
+        cluster.config = cluster.config.withTailCacheBytes(5 << 20);
+
+        assertThat(mostUncommittedWhileOpening(cluster.start(1))).isBetween(5L << 20, 10L << 20);
         cluster.verifyAll();
     }
 
@@ -140,6 +143,26 @@ class TakeoverMemoryTest {
 
         small.take(owner);
         cluster.verifyAll();
+    }
+
+    private long mostUncommittedWhileOpening(Broker broker) {
+        Gauge uncommitted =
+                broker.meters.get("freshet.storage.tail.uncommitted.bytes").gauge();
+        List<Long> seen = new ArrayList<>();
+        cluster.metadata.transport(new KillSwitch() {
+            @Override
+            public <T> CompletableFuture<T> send(String name, Supplier<T> command) {
+                seen.add((long) uncommitted.value());
+                return super.send(name, command);
+            }
+        });
+        List<CompletableFuture<Void>> openings = new ArrayList<>();
+        for (TestOwner owner : cluster.owners.values()) {
+            openings.add(broker.opening(owner).thenAccept(owner::opened));
+        }
+        openings.forEach(cluster.sim::await);
+        seen.add((long) uncommitted.value());
+        return Collections.max(seen);
     }
 
     private void blockCommits() {

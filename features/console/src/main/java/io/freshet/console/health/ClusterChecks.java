@@ -108,10 +108,14 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     CompletableFuture<List<Problem>> quorum() {
         return new QuorumStatus(status.quorum())
                 .quorum()
-                .thenApply(quorum -> quorum.leaderId() < 0 ? List.of(noLeader()) : voters(quorum));
+                .thenApply(quorum -> quorum.leaderId() < 0
+                        ? List.of(noLeader())
+                        : voters(
+                                quorum, metadata.image().cluster().controllers().keySet()));
     }
 
-    private List<Problem> voters(QuorumStatus.Quorum quorum) {
+    /** @param controllers the registered ones */
+    static List<Problem> voters(QuorumStatus.Quorum quorum, Set<Integer> controllers) {
         List<Problem> problems = new ArrayList<>();
         for (int voter : quorum.late()) {
             problems.add(Problem.note(
@@ -124,7 +128,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
         }
         List<Integer> candidates = quorum.observers().stream()
                 .filter(id -> !quorum.voters().contains(id))
-                .filter(metadata.image().cluster().controllers()::containsKey)
+                .filter(controllers::contains)
                 .toList();
         // With an odd number of voters, it takes two more to make the quorum safer.
         if (quorum.voters().size() % 2 == 0 || candidates.size() >= 2) {
