@@ -16,6 +16,8 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** Formats ACLs as commands for an operator to run. */
 public final class AclCommands {
+    private static final String TOOL = "kafka-acls.sh --bootstrap-server HOST:PORT --command-config FILE ";
+
     private AclCommands() {}
 
     /**
@@ -29,7 +31,7 @@ public final class AclCommands {
             AccessControlEntry entry = acl.entry();
             ResourcePattern pattern = acl.pattern();
             String type = option(entry.permissionType());
-            String command = "kafka-acls.sh " + action + type + "-principal " + quoted(entry.principal())
+            String command = TOOL + action + type + "-principal " + quoted(entry.principal())
                     + (entry.host().equals("*") ? "" : type + "-host " + quoted(entry.host()))
                     + " --operation " + SecurityUtils.operationName(entry.operation())
                     + (pattern.patternType() == PatternType.PREFIXED ? " --resource-pattern-type prefixed" : "");

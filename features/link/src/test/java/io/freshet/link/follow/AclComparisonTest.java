@@ -68,6 +68,7 @@ class AclComparisonTest {
     void commandsAreQuotedForAShell() {
         assertThat(AclCommands.of("--add", acls("ALLOW o'hara READ GROUP $a+")))
                 .containsExactly(
-                        "kafka-acls.sh --add --allow-principal 'User:o'\\''hara' --operation Read --resource-pattern-type prefixed --group '$a'");
+                        "kafka-acls.sh --bootstrap-server HOST:PORT --command-config FILE"
+                                + " --add --allow-principal 'User:o'\\''hara' --operation Read --resource-pattern-type prefixed --group '$a'");
     }
 }
