@@ -129,11 +129,6 @@ public final class IndexCache {
         return indexes.getIfPresent(objectId);
     }
 
-    /** Forgets an object, because it has been deleted. */
-    public void forget(long objectId) {
-        indexes.invalidate(objectId);
-    }
-
     private CompletableFuture<ObjectIndex> tryTwice(long objectId, int hintBytes) {
         return read(objectId, hintBytes).exceptionallyCompose(error -> {
             FreshetException failure = FreshetException.of(error);

@@ -39,7 +39,7 @@ public final class StreamTail {
     private final TailAccess access;
     private final ParkedRecords parked = new ParkedRecords();
 
-    private volatile TailMemory.Handle handle = new TailMemory.Handle(this);
+    private final TailMemory.Handle handle = new TailMemory.Handle(this);
     private volatile long startOffset;
     private volatile long committedEndOffset;
     private volatile long durableEndOffset;
@@ -205,10 +205,9 @@ public final class StreamTail {
         evictAll();
     }
 
-    /** Evicts all that is committed. */
+    /** Evicts all that is committed. The tail must not be used again. */
     void evictAll() {
         handle.clear();
-        handle = new TailMemory.Handle(this);
         evict(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 

@@ -303,12 +303,12 @@ class ReadAheadTest {
 
         respond();
         assertThat(demanded).isCompleted();
-        indexes.forget(1);
-        indexes.openAhead(1);
+        int readsBefore = store.reads.get();
+        for (long id = 2; id <= 100; id++) {
+            indexes.openAhead(id);
+        }
+        assertThat(store.reads).as("failed openings free their share too").hasValue(readsBefore + 32);
         respond();
-        assertThat(indexes.openAhead(1))
-                .as("failed openings free their share too")
-                .isNotNull();
     }
 
     @Test
