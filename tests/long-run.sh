@@ -23,9 +23,10 @@ all=(system soak sources migrations ecosystem registry kafka seeds kills faults 
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
-# system_tests CLASSES [OPTION...] fails if a test fails or is skipped.
+# system_tests CLASSES [OPTION...] fails if a test fails or is skipped. The reports of earlier tests move to target/reports-*.tgz.
 system_tests() {
-  find . -path '*/target/*-reports' -type d -prune -exec rm -rf {} + &&
+  mkdir -p target &&
+    find . -path '*/target/*-reports' -type d -prune -print0 | xargs -0r tar --remove-files -czf "target/reports-$(date +%s).tgz" &&
     mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
       -Dit.test="$1" "${@:2}" &&
     .ci/report --selected
