@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet</groupId>
   <artifactId>freshet-tools</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Freshet: Kafka's command line tools</name>
   <description>Collects Kafka's tools and their dependencies. They run on a class path separate from the server's, so this
