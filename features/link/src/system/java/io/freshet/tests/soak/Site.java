@@ -47,6 +47,9 @@ record Site(Path directory, Cluster cluster, Stores stores, Security security) i
             storage.upload.interval.ms=15000
             log.retention.check.interval.ms=30000
             table.maintenance.interval.ms=600000
+            metadata.log.max.record.bytes.between.snapshots=262144
+            metadata.log.segment.ms=120000
+            metadata.max.retention.bytes=1048576
             zone.routing=strict
             broker.session.timeout.ms=9000
             controller.quorum.fetch.timeout.ms=6000
