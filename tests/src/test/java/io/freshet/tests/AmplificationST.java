@@ -20,6 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,7 +34,7 @@ class AmplificationST {
     private static final String HUGE_PATTERN = "(((a{999}){999}){999}){999}";
     private static final String NAME = AmplificationFuzzer.NAME;
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS) // for the server's log
     Path directory;
 
     @Test

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.FetchSessionIdNotFoundException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.resource.Resource;
@@ -46,6 +48,11 @@ public final class FetchHandler implements RequestHandler {
 
     /** The maximum wait of an empty fetch. Its client may request a wait of weeks, or may have disconnected. */
     static final int MAX_WAIT_MS = 30_000;
+
+    /** The heap that a session may use for partitions that it cannot read. Otherwise, a client could fill the heap with made-up ones. */
+    private static final int MAX_FAILED_SESSION_BYTES = 32 << 10;
+
+    private static final int SESSION_PARTITION_BYTES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchHandler.class);
 
@@ -167,13 +174,27 @@ public final class FetchHandler implements RequestHandler {
     private FetchResponse responseOf(KafkaRequest request, FetchContext context, PendingFetch fetch) {
         LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> responses = new LinkedHashMap<>();
         Map<Integer, Node> leaders = new LinkedHashMap<>();
+        long failedBytes = 0;
         for (PartitionFetch partition : fetch.partitions()) {
             FetchResponseData.PartitionData response = partition.response();
+            if (partition.error() != Errors.NONE) {
+                failedBytes += SESSION_PARTITION_BYTES
+                        + Objects.toString(partition.id().topic(), "").length();
+            }
             if (request.header().apiVersion() >= 16 && LeaderHints.isWanted(partition.error())) {
                 leaderHints.add(partition.id().topicPartition(), request.listenerName(), response, leaders);
             }
             responses.put(partition.id(), response);
         }
-        return context.updateAndGenerateResponseData(responses, List.copyOf(leaders.values()));
+        FetchContext responding =
+                failedBytes > MAX_FAILED_SESSION_BYTES ? closeSession((FetchRequest) request.body(), context) : context;
+        return responding.updateAndGenerateResponseData(responses, List.copyOf(leaders.values()));
+    }
+
+    /** Returns a context that responds without creating a session. The client's next incremental fetch fails, and it sends a full one. */
+    private FetchContext closeSession(FetchRequest body, FetchContext context) {
+        FetchMetadata closing = new FetchMetadata(body.metadata().sessionId(), FetchMetadata.FINAL_EPOCH);
+        FetchContext sessionless = sessions.newContext(body.version(), closing, false, Map.of(), List.of(), Map.of());
+        return body.metadata().isFull() ? sessionless : context;
     }
 }

@@ -43,6 +43,8 @@ final class ShareFetches {
     /** The maximum wait of an empty fetch. Its client may request a wait of weeks, or may have disconnected. */
     private static final int MAX_WAIT_MS = 10_000;
 
+    private static final int MAX_UNKNOWN_PARTITIONS = 500;
+
     private final ShareParts parts;
     private final Acknowledgements acknowledgements;
     private final LeaderHints leaders;
@@ -94,17 +96,27 @@ final class ShareFetches {
         }
         var taken =
                 acknowledgements.take(request, partitions, new Statement(group, member, isRenewal, batchesByPartition));
+        ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
+        boolean closes = data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH || hasTooManyUnknown(wanted);
         // Reading takes time, and the consumer has just asked for more of it.
         var fetched = isRenewal
                 ? CompletableFuture.completedFuture(Map.<TopicIdPartition, PartitionData>of())
-                : fetch(request, partitions, session.getErroneousAndValidTopicIdPartitions());
+                : fetch(request, partitions, wanted);
         AsyncResponses.whenDone(request, fetched.thenCombine(taken, Results::new), results -> {
             ShareFetchResponse response = response(request, session, results);
-            if (data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH) {
+            if (closes) {
                 partitions.release(group, member);
             }
             return response;
         });
+    }
+
+    /** A session keeps the partitions that were added to it, so a client could fill the heap with made-up ones. */
+    private boolean hasTooManyUnknown(ErroneousAndValidPartitionData wanted) {
+        long missing = wanted.validTopicIdPartitions().stream()
+                .filter(id -> !parts.cache().contains(id.topicPartition()))
+                .count();
+        return missing + wanted.erroneous().size() > MAX_UNKNOWN_PARTITIONS;
     }
 
     private record Results(
