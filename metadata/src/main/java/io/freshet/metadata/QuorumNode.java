@@ -44,6 +44,7 @@ import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -361,13 +362,20 @@ public final class QuorumNode implements MetadataNode {
     public CompletableFuture<ApiMessage> handlePeerRequest(
             ApiMessage request, short apiVersion, @Nullable String listener) {
         Optional<String> objection =
-                request instanceof AddRaftVoterRequestData ? path.objectionToVoters() : Optional.empty();
+                request instanceof AddRaftVoterRequestData added ? objectionTo(added) : Optional.empty();
         if (objection.isPresent()) {
             return CompletableFuture.completedFuture(new AddRaftVoterResponseData()
                     .setErrorCode(Errors.INVALID_REQUEST.code())
                     .setErrorMessage(objection.get()));
         }
         return log.handleRequest(request, apiVersion, listener);
+    }
+
+    private Optional<String> objectionTo(AddRaftVoterRequestData request) {
+        // Kafka's Raft client throws an exception for such a name, which ends its thread.
+        return request.listeners().stream().anyMatch(listener -> Utils.isBlank(listener.name()))
+                ? Optional.of("A listener of the new voter has no name")
+                : path.objectionToVoters();
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -55,7 +56,8 @@ public record ProducePart(TopicProduceData topic, PartitionProduceData partition
         }
         try {
             Iterator<MutableRecordBatch> batches = records.batches().iterator();
-            return batches.hasNext() ? batches.next() : null;
+            RecordBatch batch = batches.hasNext() ? batches.next() : null;
+            return batch != null && batch.sizeInBytes() >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD ? batch : null;
         } catch (RuntimeException e) {
             return null;
         }

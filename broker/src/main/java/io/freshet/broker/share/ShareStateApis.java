@@ -3,6 +3,10 @@ package io.freshet.broker.share;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AsyncResponses;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DeleteShareGroupStateRequest;
 import org.apache.kafka.common.requests.DeleteShareGroupStateResponse;
@@ -44,8 +48,7 @@ final class ShareStateApis {
                 ApiKeys.WRITE_SHARE_GROUP_STATE,
                 request -> AsyncResponses.whenDone(
                         request,
-                        shares.coordinator()
-                                .writeState(NO_CONTEXT, ((WriteShareGroupStateRequest) request.body()).data()),
+                        write(shares, ((WriteShareGroupStateRequest) request.body()).data()),
                         WriteShareGroupStateResponse::new));
         router.register(
                 ApiKeys.DELETE_SHARE_GROUP_STATE,
@@ -62,5 +65,18 @@ final class ShareStateApis {
                                 .readStateSummary(
                                         NO_CONTEXT, ((ReadShareGroupStateSummaryRequest) request.body()).data()),
                         ReadShareGroupStateSummaryResponse::new));
+    }
+
+    /** The coordinator does not validate the ranges, and could store one that it then fails to merge. */
+    private static CompletableFuture<WriteShareGroupStateResponseData> write(
+            ShareCoordination shares, WriteShareGroupStateRequestData request) {
+        boolean isValid = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.stateBatches().stream())
+                .allMatch(batch -> batch.firstOffset() <= batch.lastOffset() && batch.lastOffset() < Long.MAX_VALUE);
+        return isValid
+                ? shares.coordinator().writeState(NO_CONTEXT, request)
+                : CompletableFuture.failedFuture(
+                        new InvalidRequestException("A state batch has an invalid range of offsets"));
     }
 }
