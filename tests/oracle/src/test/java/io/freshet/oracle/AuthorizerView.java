@@ -42,6 +42,7 @@ final class AuthorizerView {
         try (Admin admin = admin(cluster)) {
             return admin.createAcls(acls).values().values().stream()
                     .map(created -> created.toCompletionStage().thenApply(done -> AclCreateResult.SUCCESS))
+                    .map(AuthorizerView::awaited)
                     .toList();
         }
     }
@@ -54,6 +55,7 @@ final class AuthorizerView {
                             .all()
                             .toCompletionStage()
                             .thenApply(AuthorizerView::deleted))
+                    .map(AuthorizerView::awaited)
                     .toList();
         }
     }
@@ -63,7 +65,12 @@ final class AuthorizerView {
                 acls.stream().map(AclBindingDeleteResult::new).toList());
     }
 
-    /** Closing the client waits for pending responses. */
+    /** A client that is closed right after a call may drop that call. */
+    private static <T> CompletionStage<T> awaited(CompletionStage<T> result) {
+        result.handle((value, error) -> value).toCompletableFuture().join();
+        return result;
+    }
+
     private static Admin admin(RemoteCluster cluster) {
         return Admin.create(Map.of("bootstrap.controllers", cluster.controllerAddress()));
     }
