@@ -39,6 +39,10 @@ final class EmbeddedServer implements AutoCloseable {
         values.put("cache.tail.bytes", Long.toString(96 * MIB));
         values.put("cache.block.bytes", Long.toString(32 * MIB));
         values.put("group.initial.rebalance.delay.ms", "0");
+        // Each partition of a coordinator keeps 512 KiB after its first write, which would look like a leak.
+        values.put("offsets.topic.num.partitions", "4");
+        values.put("transaction.state.log.num.partitions", "4");
+        values.put("share.coordinator.state.topic.num.partitions", "4");
         values.putAll(overrides);
         ServerConfig config = ServerConfig.of(values);
         MetadataFormat.format(
