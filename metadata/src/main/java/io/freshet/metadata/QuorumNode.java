@@ -372,9 +372,10 @@ public final class QuorumNode implements MetadataNode {
     }
 
     private Optional<String> objectionTo(AddRaftVoterRequestData request) {
-        // Kafka's Raft client throws an exception for such a name, which ends its thread.
-        return request.listeners().stream().anyMatch(listener -> Utils.isBlank(listener.name()))
-                ? Optional.of("A listener of the new voter has no name")
+        // Either would end a thread of Kafka's Raft client, and with it this node.
+        return request.listeners().stream()
+                        .anyMatch(listener -> Utils.isBlank(listener.name()) || Utils.isBlank(listener.host()))
+                ? Optional.of("A listener of the new voter has no name or no host")
                 : path.objectionToVoters();
     }
 

@@ -102,9 +102,9 @@ public final class FetchHandler implements RequestHandler {
         FetchContext context;
         List<PartitionFetch> wanted = new ArrayList<>();
         try {
-            context = contextOf(body);
             boolean isReadCommitted =
                     IsolationLevels.isReadCommitted(body.data().isolationLevel());
+            context = contextOf(body); // last, because only a response limits the session's size
             context.foreachPartition(
                     (id, data) -> wanted.add(new PartitionFetch(new RequestedPartition(id, data, isReadCommitted))));
             // There are no followers, but who claims to be one needs a broker's right, as on Kafka.
@@ -136,14 +136,13 @@ public final class FetchHandler implements RequestHandler {
     private FetchContext contextOf(FetchRequest body) {
         Map<Uuid, String> topicNames =
                 body.version() >= 13 ? partitions.image().get().topics().topicIdToNameView() : Map.of();
+        var added = body.fetchData(topicNames);
+        List<TopicIdPartition> forgotten = body.forgottenTopics(topicNames);
+        if (!body.metadata().isFull()) {
+            forgotten.forEach(added::remove); // a session would keep the memory for them
+        }
         try {
-            return sessions.newContext(
-                    body.version(),
-                    body.metadata(),
-                    false,
-                    body.fetchData(topicNames),
-                    body.forgottenTopics(topicNames),
-                    topicNames);
+            return sessions.newContext(body.version(), body.metadata(), false, added, forgotten, topicNames);
         } catch (IndexOutOfBoundsException e) {
             // The library finds a session's shard by its id, and does not look whether such an id can be.
             throw new FetchSessionIdNotFoundException(

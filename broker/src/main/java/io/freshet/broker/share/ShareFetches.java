@@ -7,10 +7,13 @@ import io.freshet.broker.share.Acknowledgements.Statement;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -18,6 +21,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ShareSessionLimitReachedException;
+import org.apache.kafka.common.errors.ShareSessionNotFoundException;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
@@ -49,6 +53,7 @@ final class ShareFetches {
     private final Acknowledgements acknowledgements;
     private final LeaderHints leaders;
     private final int maxBytes;
+    private final Set<String> watchedConnections = ConcurrentHashMap.newKeySet();
 
     ShareFetches(ShareParts parts, Acknowledgements acknowledgements) {
         this.parts = parts;
@@ -70,45 +75,73 @@ final class ShareFetches {
         Map<Uuid, String> names = parts.cache().topicIdsToNames();
         Map<TopicIdPartition, List<ShareAcknowledgementBatch>> batchesByPartition = acknowledgementsOf(data, names);
         partitions.checkSession(group, member, data.shareSessionEpoch(), !batchesByPartition.isEmpty());
+        boolean opens = data.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH;
+        List<TopicIdPartition> added = new ArrayList<>(body.shareFetchData(names));
+        List<TopicIdPartition> forgotten = body.forgottenTopics(names);
+        if (!opens && !forgotten.isEmpty()) {
+            added.removeAll(new HashSet<>(forgotten)); // a session would keep the memory for them
+        }
         ShareFetchContext session;
         try {
             session = partitions
                     .manager()
                     .newContext(
                             group,
-                            body.shareFetchData(names),
-                            body.forgottenTopics(names),
+                            added,
+                            forgotten,
                             member,
                             data.shareSessionEpoch(),
                             !batchesByPartition.isEmpty(),
                             request.connectionId());
         } catch (ShareSessionLimitReachedException e) {
-            // Else the consumer would ask again without a pause.
-            partitions
-                    .manager()
-                    .createIdleShareFetchTimerTask(waitMs(data))
-                    .whenComplete((done, failure) -> AsyncResponses.fail(request, e));
+            failAfterWait(request, partitions, e);
             return;
         }
-        if (data.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH) {
-            request.whenDisconnected(
-                    () -> parts.executor().execute(() -> partitions.disconnected(request.connectionId())));
+        if (opens) {
+            watchConnection(request, partitions);
+        }
+        ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
+        if (hasTooManyUnknown(wanted)) {
+            partitions.release(group, member);
+            failAfterWait(
+                    request,
+                    partitions,
+                    new ShareSessionNotFoundException("The share session was closed, because more than "
+                            + MAX_UNKNOWN_PARTITIONS + " of its partitions do not exist"));
+            return;
         }
         var taken =
                 acknowledgements.take(request, partitions, new Statement(group, member, isRenewal, batchesByPartition));
-        ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
-        boolean closes = data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH || hasTooManyUnknown(wanted);
         // Reading takes time, and the consumer has just asked for more of it.
         var fetched = isRenewal
                 ? CompletableFuture.completedFuture(Map.<TopicIdPartition, PartitionData>of())
                 : fetch(request, partitions, wanted);
         AsyncResponses.whenDone(request, fetched.thenCombine(taken, Results::new), results -> {
             ShareFetchResponse response = response(request, session, results);
-            if (closes) {
+            if (data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH) {
                 partitions.release(group, member);
             }
             return response;
         });
+    }
+
+    /** Otherwise, the consumer would ask again without a pause. */
+    private static void failAfterWait(KafkaRequest request, SharePartitions partitions, RuntimeException error) {
+        partitions
+                .manager()
+                .createIdleShareFetchTimerTask(waitMs(((ShareFetchRequest) request.body()).data()))
+                .whenComplete((done, failure) -> AsyncResponses.fail(request, error));
+    }
+
+    /** Once for each connection, however many sessions it opens. */
+    private void watchConnection(KafkaRequest request, SharePartitions partitions) {
+        String connectionId = request.connectionId();
+        if (watchedConnections.add(connectionId)) {
+            request.whenDisconnected(() -> {
+                watchedConnections.remove(connectionId);
+                parts.executor().execute(() -> partitions.disconnected(connectionId));
+            });
+        }
     }
 
     /** A session keeps the partitions that were added to it, so a client could fill the heap with made-up ones. */

@@ -40,6 +40,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Well-formed requests with values that Kafka's libraries do not expect. Random requests find these only in long runs. */
 class InvalidFieldsIT {
@@ -76,15 +78,16 @@ class InvalidFieldsIT {
         return AbstractResponse.parseResponse(api, response, (short) version);
     }
 
-    @Test
-    void aVoterWhoseListenerHasNoNameIsRejected() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"' ', localhost", "CONTROLLER, ''"})
+    void aVoterWithAnIncompleteListenerIsRejected(String name, String host) throws Exception {
         AddRaftVoterRequestData request =
                 new AddRaftVoterRequestData().setClusterId(null).setVoterId(2).setVoterDirectoryId(Uuid.randomUuid());
         request.listeners()
-                .add(new AddRaftVoterRequestData.Listener().setName(" ").setHost("localhost"));
+                .add(new AddRaftVoterRequestData.Listener().setName(name).setHost(host));
 
         assertThat(send(0, request).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
-        new Clients(server.bootstrap()).createTopic("after-voter", 1, Map.of());
+        new Clients(server.bootstrap()).createTopic("after-" + name.strip(), 1, Map.of());
     }
 
     @Test
@@ -135,10 +138,23 @@ class InvalidFieldsIT {
     }
 
     @Test
+    void aRejectedFetchDoesNotChangeItsSession() throws Exception {
+        int sessionId = fetch(0, 0, TOPIC, 1).sessionId();
+        send(
+                12,
+                new FetchRequestData()
+                        .setSessionId(sessionId)
+                        .setSessionEpoch(1)
+                        .setIsolationLevel((byte) 2));
+
+        assertThat(fetch(sessionId, 1, TOPIC, 1).error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void aShareSessionKeepsOnlyAFewUnknownPartitions() throws Exception {
         try (RawConnection connection = new RawConnection(server.port())) {
             assertThat(shareFetch(connection, 0, 400)).isEqualTo(Errors.NONE);
-            assertThat(shareFetch(connection, 1, 400)).isEqualTo(Errors.NONE);
+            assertThat(shareFetch(connection, 1, 400)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
             assertThat(shareFetch(connection, 2, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
         }
     }

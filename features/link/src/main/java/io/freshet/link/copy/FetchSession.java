@@ -60,15 +60,15 @@ final class FetchSession {
                         .replaced(data.toReplace()));
     }
 
-    /** A response that a quota has throttled is empty, whatever has changed. */
-    boolean skipIfThrottled(ClientResponse response) {
+    /** Skips a response that says nothing about the partitions, because a quota has throttled it or the source has closed the session. */
+    boolean skipIfEmpty(ClientResponse response) {
         FetchResponse body = (FetchResponse) response.responseBody();
-        boolean isThrottled =
-                body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
-        if (isThrottled) {
+        boolean isEmpty = body.error() == Errors.FETCH_SESSION_ID_NOT_FOUND
+                || (body.throttleTimeMs() > 0 && body.data().responses().isEmpty());
+        if (isEmpty) {
             handler.handleResponse(body, response.requestHeader().apiVersion());
         }
-        return isThrottled;
+        return isEmpty;
     }
 
     /** The partitions that have changed. Throws if the response as a whole is an error; the next request then opens a new session. */

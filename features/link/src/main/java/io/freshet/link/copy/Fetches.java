@@ -122,7 +122,7 @@ final class Fetches {
             requested.forEach(copy -> copy.onFailure(error));
             return;
         }
-        if (session.skipIfThrottled(response)) {
+        if (session.skipIfEmpty(response)) {
             return;
         }
         Map<TopicPartition, FetchResponseData.PartitionData> changed;
