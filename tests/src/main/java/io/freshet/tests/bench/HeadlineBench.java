@@ -4,7 +4,6 @@ package io.freshet.tests.bench;
 import io.freshet.tests.bench.HeadlineLoads.Load;
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.cluster.ClusterBench;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
@@ -13,18 +12,10 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
-/**
- * Measures Apache Kafka, Freshet's block WAL and Freshet's S3 WAL with their default settings and prints one column for each. Started
- * by {@code tests/bench/headline.sh}.
- */
+/** Measures Apache Kafka and each of Freshet's WALs, and prints a column for each. Started by {@code tests/bench/headline.sh}. */
 public final class HeadlineBench {
-    private static final long LATENCY_SEED = 7;
-    private static final int MOVED_TOPIC_PARTITIONS = 100;
-    private static final String FAILOVER = "kill -9 of a broker until all its partitions accept writes (s)";
-
     private final Options options;
     private final HeadlineTable table = new HeadlineTable();
 
@@ -35,14 +26,12 @@ public final class HeadlineBench {
 
     /**
      * @param home the distribution
-     * @param storeClassPath the class path of the S3 server
      * @param moveGib size of the topic of which half is moved
-     * @param kills the number of times that a broker is killed
+     * @param kills how often each kind of failure is caused
      */
     private record Options(
             Path home,
             Path kafkaLibraries,
-            String storeClassPath,
             Path work,
             HeadlineLoads.Size size,
             double moveGib,
@@ -60,16 +49,20 @@ public final class HeadlineBench {
         Options options = new Options(
                 Path.of(arguments[0]),
                 Path.of(arguments[1]),
-                arguments[2],
-                Path.of(arguments[3]).toAbsolutePath(),
+                Path.of(arguments[2]).toAbsolutePath(),
                 new HeadlineLoads.Size(
-                        Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]), Integer.parseInt(arguments[6])),
-                Double.parseDouble(arguments[7]),
-                Integer.parseInt(arguments[8]),
-                parse(Column.class, "SERVERS", arguments[9]),
-                parse(Part.class, "PARTS", arguments[10]),
-                parse(Load.class, "LOADS", arguments[11]));
+                        Integer.parseInt(arguments[3]), Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5])),
+                Double.parseDouble(arguments[6]),
+                Integer.parseInt(arguments[7]),
+                parse(Column.class, "SERVERS", arguments[8]),
+                parse(Part.class, "PARTS", arguments[9]),
+                parse(Load.class, "LOADS", arguments[10]));
         Commands.killChildrenOnExit();
+        // A simulated store that fails would distort the figures.
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            System.exit(1);
+        });
         new HeadlineBench(options).run();
     }
 
@@ -105,56 +98,38 @@ public final class HeadlineBench {
         Path directory = Files.createDirectories(options.work.resolve("broker"));
         System.out.printf("%tT Starting the servers%n", LocalTime.now());
         List<HeadlineServer> servers = new ArrayList<>();
-        // Only the S3 WAL needs an S3 server; try-with-resources skips a null resource.
-        try (StoreProcess store = options.columns.contains(Column.S3) ? startStore(directory) : null) {
-            try {
-                for (Column column : options.columns) {
-                    Path own = Files.createDirectories(directory.resolve(name(column)));
-                    servers.add(HeadlineServer.start(column, options.home, options.kafkaLibraries, own, store));
-                }
-                System.out.printf("%tT Warming up%n", LocalTime.now());
-                Turns turns = new Turns(servers, directory.resolve("sync.log"));
-                HeadlineLoads.run(options.loads, options.size, turns, table, store);
-            } finally {
-                servers.forEach(HeadlineServer::close);
+        try {
+            for (Column column : options.columns) {
+                Path own = Files.createDirectories(directory.resolve(name(column)));
+                servers.add(HeadlineServer.start(column, options.home, options.kafkaLibraries, own));
+            }
+            System.out.printf("%tT Warming up%n", LocalTime.now());
+            HeadlineLoads.run(options.loads, options.size, new Turns(servers, directory.resolve("sync.log")), table);
+        } finally {
+            for (HeadlineServer server : servers) {
+                server.close();
             }
         }
         Commands.delete(directory);
     }
 
     private void measureCluster(Column column) throws Exception {
+        System.gc(); // Frees the objects of earlier stores.
         Path directory = Files.createDirectories(options.work.resolve("cluster-" + name(column)));
         System.out.printf("%tT %s, cluster%n", LocalTime.now(), column);
         // A block WAL on a local disk has no failover to measure.
-        boolean failsOver = column != Column.BLOCK;
-        ClusterBench cluster =
-                new ClusterBench(options.moveGib, MOVED_TOPIC_PARTITIONS, failsOver ? options.kills : 0, false);
-        Map<String, Double> results = switch (column) {
-            case KAFKA -> cluster.measureKafka(options.kafkaLibraries, directory);
-            case BLOCK ->
-                cluster.measureFreshet(
-                        options.home, directory, Map.of("wal.lanes", "block", "wal.lane", "block"), Map.of());
-            case S3 -> {
-                try (StoreProcess store = startStore(directory)) {
-                    yield cluster.measureFreshet(
-                            options.home, directory, Map.of("storage.uri", store.uri()), StoreProcess.credentials());
-                }
+        ClusterBench cluster = new ClusterBench(
+                options.moveGib,
+                column == Column.BLOCK ? 0 : options.kills,
+                (figure, value) -> table.add(column, figure, 1, value));
+        if (column == Column.KAFKA) {
+            cluster.measureKafka(options.kafkaLibraries, directory);
+        } else {
+            try (HeadlineStores stores = HeadlineStores.start()) {
+                cluster.measureFreshet(options.home, directory, stores.settings(column), StoreProcess.credentials());
             }
-        };
-        if (failsOver) {
-            table.add(column, FAILOVER, 1, results.getOrDefault(ClusterBench.LAST_PARTITION_MS, Double.NaN) / 1000);
         }
-        table.add(
-                column,
-                "Move half of " + options.moveGib + " GiB to a new broker (s)",
-                2,
-                results.getOrDefault(ClusterBench.HALF_MOVED_SECONDS, Double.NaN));
         Commands.delete(directory);
-    }
-
-    private StoreProcess startStore(Path directory) throws IOException {
-        return StoreProcess.start(
-                options.storeClassPath, directory.resolve("bucket"), directory.resolve("s3.log"), LATENCY_SEED);
     }
 
     private static String name(Column column) {

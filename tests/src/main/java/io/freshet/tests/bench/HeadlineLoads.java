@@ -3,7 +3,6 @@ package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.ThroughputLoads.Client;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The order of the single-broker loads of {@link HeadlineBench}. */
 final class HeadlineLoads {
@@ -29,10 +28,8 @@ final class HeadlineLoads {
 
     private HeadlineLoads() {}
 
-    /** @param store the S3 server, if the S3 WAL is measured */
-    static void run(Set<Load> loads, Size size, Turns turns, HeadlineTable table, @Nullable StoreProcess store)
-            throws Exception {
-        ThroughputLoads throughput = new ThroughputLoads(turns, table, size, store);
+    static void run(Set<Load> loads, Size size, Turns turns, HeadlineTable table) throws Exception {
+        ThroughputLoads throughput = new ThroughputLoads(turns, table, size);
         LatencyLoads latency = new LatencyLoads(turns, table, size);
         throughput.warmUp();
         for (Load load : loads.stream().sorted().toList()) {
@@ -46,7 +43,7 @@ final class HeadlineLoads {
                 case REPLAY -> throughput.replay();
                 case DELETION -> latency.afterDeletion();
             }
+            turns.finish();
         }
-        turns.finish();
     }
 }

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
 
 /** The single broker of one column, with its clients and the size of its topics. Used by one thread. */
 final class HeadlineServer implements AutoCloseable {
@@ -17,41 +16,35 @@ final class HeadlineServer implements AutoCloseable {
     private final ServerProcess process;
     private final int httpPort;
     private final PerfTools tools;
+    private final HeadlineStores stores;
     private final Map<String, Long> recordsByTopic = new HashMap<>();
 
-    private HeadlineServer(Column column, ServerProcess process, int httpPort, PerfTools tools) {
+    private HeadlineServer(Column column, ServerProcess process, int httpPort, PerfTools tools, HeadlineStores stores) {
         this.column = column;
         this.process = process;
         this.httpPort = httpPort;
         this.tools = tools;
+        this.stores = stores;
     }
 
-    /**
-     * Starts the server with its default settings.
-     *
-     * @param home the distribution
-     * @param store the S3 server, which only the S3 WAL needs
-     */
-    static HeadlineServer start(
-            Column column, Path home, Path kafkaLibraries, Path directory, @Nullable StoreProcess store)
+    /** @param home the distribution */
+    static HeadlineServer start(Column column, Path home, Path kafkaLibraries, Path directory)
             throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
         int secondPort = ServerProcess.freePort();
-        String bucket = store == null ? "" : store.uri();
-        ServerProcess process = switch (column) {
-            case KAFKA -> new KafkaServer(kafkaLibraries, "1g").start(directory, port, secondPort, Map.of());
-            case BLOCK -> ServerProcess.up(home, directory, port, secondPort);
-            case S3 ->
-                ServerProcess.up(
-                        home,
-                        directory,
-                        port,
-                        secondPort,
-                        StoreProcess.credentials(),
-                        List.of("--wal", "s3", "--bucket", bucket));
-        };
+        HeadlineStores stores = HeadlineStores.start();
+        List<String> overrides = stores.settings(column).entrySet().stream()
+                .map(setting -> "--override=" + setting)
+                .toList();
+        ServerProcess process = column == Column.KAFKA
+                ? new KafkaServer(kafkaLibraries, "1g").start(directory, port, secondPort, Map.of())
+                : ServerProcess.up(home, directory, port, secondPort, StoreProcess.credentials(), overrides);
         PerfTools tools = new PerfTools(home, process.bootstrap(), directory.resolve("client.log"));
-        return new HeadlineServer(column, process, secondPort, tools);
+        return new HeadlineServer(column, process, secondPort, tools, stores);
+    }
+
+    double walDollars() {
+        return stores.walDollars();
     }
 
     Column column() {
@@ -98,7 +91,8 @@ final class HeadlineServer implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         process.close();
+        stores.close();
     }
 }

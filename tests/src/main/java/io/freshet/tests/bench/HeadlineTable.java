@@ -15,6 +15,7 @@ final class HeadlineTable {
     enum Column {
         KAFKA,
         BLOCK,
+        EXPRESS,
         S3
     }
 
@@ -54,8 +55,7 @@ final class HeadlineTable {
 
     void print() {
         System.out.printf("%nMedian (minimum to maximum). Ratios are computed for each round.%n%n");
-        System.out.println(
-                "| Figure | Apache Kafka | Freshet, block WAL | Freshet, S3 WAL | Block WAL / Kafka | S3 WAL / Kafka |");
+        System.out.println("| Figure | Apache Kafka | Block WAL | Express WAL | S3 WAL | Block WAL / Kafka |");
         System.out.println("|---|---|---|---|---|---|");
         rows.forEach((figure, row) -> {
             System.out.print("| " + figure + " |");
@@ -63,13 +63,13 @@ final class HeadlineTable {
                 Samples samples = row.cells.get(column);
                 System.out.print(" " + (samples == null ? ABSENT : samples.text(row.decimals)) + " |");
             }
-            System.out.println(" " + ratioToKafka(row, Column.BLOCK) + " | " + ratioToKafka(row, Column.S3) + " |");
+            System.out.println(" " + ratioToKafka(row) + " |");
         });
     }
 
-    private static String ratioToKafka(Row row, Column column) {
+    private static String ratioToKafka(Row row) {
         Samples kafka = row.cells.get(Column.KAFKA);
-        Samples samples = row.cells.get(column);
+        Samples samples = row.cells.get(Column.BLOCK);
         return kafka == null || samples == null
                 ? ABSENT
                 : samples.dividedBy(kafka).text(2);

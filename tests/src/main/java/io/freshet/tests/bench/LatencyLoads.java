@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.objectstore.ListPrices;
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Latency;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -28,8 +30,10 @@ final class LatencyLoads {
     /** How much earlier than necessary a turn starts, to allow for variation in its duration. */
     private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final String FRESH = "Produce p99 at 10 MB/s, fresh server (ms)";
-    private static final String AFTER_DELETION = "Produce p99 at 10 MB/s, after writes and deletions (ms)";
+    private static final long SECONDS_PER_MONTH = TimeUnit.HOURS.toSeconds(ListPrices.HOURS_PER_MONTH);
+    private static final String STEADY = "Produce 10 MB/s";
+    private static final String P99 = ": p99 (ms)";
+    private static final String AFTER_DELETION = STEADY + " after writes and deletions" + P99;
     private static final String DELETED_OBJECTS = "freshet_storage_reaper_deleted_total";
 
     private final Turns turns;
@@ -40,6 +44,10 @@ final class LatencyLoads {
     /** When the next turn of the deletion load starts to write, and when it starts the measured producer. */
     private record Schedule(long writeNanos, long measureNanos) {}
 
+    private interface Load {
+        Latency run(HeadlineServer server) throws Exception;
+    }
+
     LatencyLoads(Turns turns, HeadlineTable table, HeadlineLoads.Size size) {
         this.turns = turns;
         this.table = table;
@@ -47,19 +55,34 @@ final class LatencyLoads {
     }
 
     void lowRate() throws Exception {
-        turns.take(size.rounds(), ThroughputLoads.ALL, (server, round) -> {
-            server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
-            long records = (long) LOW_RATE * size.seconds();
-            Latency latency = server.tools().produceAtRate(TOPIC, records / 3, records, LOW_RATE);
-            table.add(server.column(), "Produce latency at 1,000 records/s, p50 (ms)", 0, latency.p50Ms());
-            table.add(server.column(), "Produce latency at 1,000 records/s, p99 (ms)", 0, latency.p99Ms());
-        });
+        long records = (long) LOW_RATE * size.seconds();
+        measure(
+                "Produce 1 MB/s",
+                LOW_RATE,
+                records / 3 + records,
+                server -> server.tools().produceAtRate(TOPIC, records / 3, records, LOW_RATE, List.of()));
     }
 
     void fresh() throws Exception {
-        turns.take(size.rounds(), ThroughputLoads.ON_DISK, (server, round) -> {
+        measure(STEADY, STEADY_RATE, warmUpRecords() + steadyRecords(), this::produceSteadily);
+    }
+
+    /** @param records all that {@code load} writes, including its warm-up */
+    private void measure(String name, int rate, long records, Load load) throws Exception {
+        turns.take(size.rounds(), ThroughputLoads.ALL, (server, round) -> {
             server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
-            table.add(server.column(), FRESH, 0, produceSteadily(server).p99Ms());
+            double before = server.walDollars();
+            Latency latency = load.run(server);
+            table.add(server.column(), name + ": p50 (ms)", 0, latency.p50Ms());
+            table.add(server.column(), name + P99, 0, latency.p99Ms());
+            if (!ThroughputLoads.ON_DISK.contains(server.column())) {
+                double dollarsPerSecond = (server.walDollars() - before) / records * rate;
+                table.add(
+                        server.column(),
+                        name + ": WAL requests ($ per month)",
+                        0,
+                        dollarsPerSecond * SECONDS_PER_MONTH);
+            }
         });
     }
 
@@ -69,7 +92,7 @@ final class LatencyLoads {
      */
     void afterDeletion() throws Exception {
         turns.take(size.rounds(), ThroughputLoads.ON_DISK, this::writeDeleteAndMeasure);
-        table.addRatio("Produce p99 after writes and deletions / fresh server", AFTER_DELETION, FRESH);
+        table.addRatio("Produce p99 after writes and deletions / fresh server", AFTER_DELETION, STEADY + P99);
     }
 
     private void writeDeleteAndMeasure(HeadlineServer server, int round) throws Exception {
@@ -123,8 +146,18 @@ final class LatencyLoads {
     }
 
     /** By default the window lasts 10 s, which is the interval at which Freshet looks for objects to delete. */
+    private long steadyRecords() {
+        return (long) STEADY_RATE * size.seconds() * 5 / 3;
+    }
+
+    /** With its default batch size, one producer does not reach this rate on the S3 WAL. */
     private Latency produceSteadily(HeadlineServer server) throws Exception {
-        long records = (long) STEADY_RATE * size.seconds() * 5 / 3;
-        return server.tools().produceAtRate(TOPIC, warmUpRecords(), records, STEADY_RATE);
+        return server.tools()
+                .produceAtRate(
+                        TOPIC,
+                        warmUpRecords(),
+                        steadyRecords(),
+                        STEADY_RATE,
+                        ThroughputLoads.Client.LARGE_BATCHES.settings);
     }
 }

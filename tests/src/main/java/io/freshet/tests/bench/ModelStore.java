@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.objectstore.ListPrices;
 import io.freshet.tests.bench.StoreRequest.Kind;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -35,6 +36,8 @@ final class ModelStore implements AutoCloseable {
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final LongAdder walWrites = new LongAdder();
     private final LongAdder walReads = new LongAdder();
+    private final LongAdder walWrittenBytes = new LongAdder();
+    private final LongAdder walReadBytes = new LongAdder();
 
     ModelStore(StoreLatency latency) throws IOException {
         this(latency, ServerSocketFactory.getDefault());
@@ -52,14 +55,10 @@ final class ModelStore implements AutoCloseable {
                 + "&region=us-east-1&pathStyle=true";
     }
 
-    /** The PUT and LIST requests under {@code wal/} so far. */
-    long walWrites() {
-        return walWrites.sum();
-    }
-
-    /** The GET and HEAD requests under {@code wal/} so far. */
-    long walReads() {
-        return walReads.sum();
+    /** The price of the requests under {@code wal/} so far. */
+    double walDollars(ListPrices prices) {
+        return (walWrites.sum() * prices.thousandWrites() + walReads.sum() * prices.thousandReads()) / 1000
+                + (walWrittenBytes.sum() * prices.writtenGb() + walReadBytes.sum() * prices.readGb()) / (1 << 30);
     }
 
     private static void daemon(Runnable task) {
@@ -107,10 +106,12 @@ final class ModelStore implements AutoCloseable {
         String[] line = request.start().split(" ", 3);
         StoreRequest what = StoreRequest.of(line[0], line[1], new byte[0]);
         MemoryBucket.Response response = bucket.handle(what.kind(), URI.create(line[1]), request.fields(), body);
+        ByteBuffer content = what.kind() == Kind.HEAD ? ByteBuffer.allocate(0) : response.body();
         if (what.prefix().equals("wal") && what.kind() != Kind.DELETE) {
             (what.kind() == Kind.GET || what.kind() == Kind.HEAD ? walReads : walWrites).increment();
+            walWrittenBytes.add(body.limit());
+            walReadBytes.add(content.remaining());
         }
-        ByteBuffer content = what.kind() == Kind.HEAD ? ByteBuffer.allocate(0) : response.body();
         Map<String, String> fields = new HashMap<>(response.fields());
         fields.put("content-length", Integer.toString(response.body().remaining()));
         double ms = latency.drawMs(what.kind(), Math.max(body.limit(), content.remaining()));
@@ -155,16 +156,11 @@ final class ModelStore implements AutoCloseable {
         }
     }
 
-    /** Closes all connections and rejects new ones. */
-    void stop() throws IOException {
+    @Override
+    public void close() throws IOException {
         listener.close();
         for (Socket connection : connections) {
             connection.close();
         }
-    }
-
-    @Override
-    public void close() throws IOException {
-        stop();
     }
 }

@@ -38,19 +38,18 @@ record PerfTools(Path home, String bootstrap, Path log) {
 
     /** Produces as fast as possible. {@code settings} are producer properties of the form {@code key=value}. */
     Transfer produce(String topic, long records, List<String> settings) throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(List.of("--throughput", "-1"));
-        settings.forEach(setting -> options.addAll(List.of("--command-property", setting)));
-        Matcher summary = runProducer(topic, records, options);
+        Matcher summary = runProducer(topic, records, List.of("--throughput", "-1"), settings);
         return complete(records, Long.parseLong(summary.group(1)), Double.parseDouble(summary.group(2)));
     }
 
-    /** Produces at a fixed rate with default settings. The first {@code warmUp} records are additional and are not measured. */
-    Latency produceAtRate(String topic, long warmUp, long records, int recordsPerSecond)
+    /** Produces at a fixed rate. The first {@code warmUp} records are additional and are not measured. */
+    Latency produceAtRate(String topic, long warmUp, long records, int recordsPerSecond, List<String> settings)
             throws IOException, InterruptedException {
         Matcher summary = runProducer(
                 topic,
                 warmUp + records,
-                List.of("--throughput", Integer.toString(recordsPerSecond), "--warmup-records", Long.toString(warmUp)));
+                List.of("--throughput", Integer.toString(recordsPerSecond), "--warmup-records", Long.toString(warmUp)),
+                settings);
         return new Latency(Integer.parseInt(summary.group(3)), Integer.parseInt(summary.group(4)));
     }
 
@@ -79,10 +78,14 @@ record PerfTools(Path home, String bootstrap, Path log) {
     }
 
     /** Returns the last summary, which covers the steady state if there was a warm-up. */
-    private Matcher runProducer(String topic, long records, List<String> options)
+    private Matcher runProducer(String topic, long records, List<String> options, List<String> settings)
             throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of("--topic", topic, "--record-size", Integer.toString(RECORD_BYTES)));
         all.addAll(options);
+        if (!settings.isEmpty()) {
+            all.add("--command-property"); // If the option is repeated, only the last one counts.
+            all.addAll(settings);
+        }
         return run("kafka-producer-perf-test.sh", records, all).stream()
                 .map(PRODUCER_SUMMARY::matcher)
                 .filter(Matcher::find)

@@ -3,18 +3,26 @@ package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Transfer;
-import io.freshet.tests.bench.StoreRequest.Kind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /** The loads of {@link HeadlineBench} that produce or consume as fast as possible. Used by one thread. */
 final class ThroughputLoads {
     static final int PARTITIONS = 16;
     static final Set<Column> ALL = Set.copyOf(EnumSet.allOf(Column.class));
     static final Set<Column> ON_DISK = Set.of(Column.KAFKA, Column.BLOCK);
+
+    /** A replay does not depend on the WAL, so the S3 column also stands for the express WAL. */
+    private static final Set<Column> REPLAYED = Set.of(Column.KAFKA, Column.BLOCK, Column.S3);
+
+    /** Settings that write quickly to any WAL. The batches have the size of {@link Client#LARGE_BATCHES}. */
+    private static final List<String> FILL = List.of(
+            "batch.size=131072",
+            "max.request.size=16777216",
+            "enable.idempotence=false",
+            "max.in.flight.requests.per.connection=200");
 
     /** Prefixes of the topics with 16 partitions, which are replayed, and with one. The number of the round follows. */
     private static final String WIDE = "wide-";
@@ -28,7 +36,6 @@ final class ThroughputLoads {
     private final Turns turns;
     private final HeadlineTable table;
     private final HeadlineLoads.Size size;
-    private final @Nullable StoreProcess store;
 
     /** Producer settings, with the MiB that a run writes for each second of its nominal duration. */
     enum Client {
@@ -36,29 +43,27 @@ final class ThroughputLoads {
         LARGE_BATCHES(List.of("batch.size=131072"), 128, 32);
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
-        private final List<String> settings;
+        final List<String> settings;
 
         private final int diskMib;
-        private final int s3Mib;
+        private final int storeMib;
 
-        Client(List<String> settings, int diskMib, int s3Mib) {
+        Client(List<String> settings, int diskMib, int storeMib) {
             this.settings = settings;
             this.diskMib = diskMib;
-            this.s3Mib = s3Mib;
+            this.storeMib = storeMib;
         }
 
         Transfer produce(HeadlineServer server, String topic, double seconds) throws Exception {
-            int mib = server.column() == Column.S3 ? s3Mib : diskMib;
+            int mib = ON_DISK.contains(server.column()) ? diskMib : storeMib;
             return server.produce(topic, (long) (seconds * mib * RECORDS_PER_MIB), settings);
         }
     }
 
-    /** @param store the S3 server, if the S3 WAL is measured */
-    ThroughputLoads(Turns turns, HeadlineTable table, HeadlineLoads.Size size, @Nullable StoreProcess store) {
+    ThroughputLoads(Turns turns, HeadlineTable table, HeadlineLoads.Size size) {
         this.turns = turns;
         this.table = table;
         this.size = size;
-        this.store = store;
     }
 
     void warmUp() throws Exception {
@@ -72,15 +77,7 @@ final class ThroughputLoads {
     void produceToManyPartitions(String name, Client client) throws Exception {
         turns.take(size.rounds(), ALL, (server, round) -> {
             String topic = wideTopic(server, round);
-            StoreProcess walStore = server.column() == Column.S3 ? store : null;
-            if (walStore != null) {
-                walStore.reset();
-            }
-            Transfer transfer = measure(name, server, () -> client.produce(server, topic, size.seconds()));
-            if (walStore != null) {
-                long requests = walStore.requests().count("wal", Kind.PUT, Kind.GET, Kind.HEAD, Kind.LIST);
-                table.add(Column.S3, name + ": WAL requests per GiB", 0, requests / transfer.gib());
-            }
+            measure(name, server, () -> client.produce(server, topic, size.seconds()));
         });
     }
 
@@ -98,9 +95,10 @@ final class ThroughputLoads {
     void replay() throws Exception {
         long records = (long) size.catchUpMib() * RECORDS_PER_MIB;
         String name = "Replay of " + size.catchUpMib() + " MiB";
-        turns.take(1, ON_DISK, (server, round) -> writeMissingRecords(server, records));
-        turns.take(1, ON_DISK, (server, round) -> server.tools().consume(WIDE + ".*", records / 3));
-        turns.take(size.rounds(), ON_DISK, (server, round) -> {
+        turns.retire(Column.EXPRESS);
+        turns.take(1, REPLAYED, (server, round) -> writeMissingRecords(server, records));
+        turns.take(1, REPLAYED, (server, round) -> server.tools().consume(WIDE + ".*", records / 3));
+        turns.take(size.rounds(), REPLAYED, (server, round) -> {
             double before = bytesReadFromStore(server);
             Transfer transfer = measure(name, server, () -> server.tools().consume(WIDE + ".*", records));
             if (server.column() != Column.KAFKA) {
@@ -114,24 +112,24 @@ final class ThroughputLoads {
         return server.column() == Column.KAFKA ? 0 : server.metric("freshet_objectstore_bytes_total{op=\"read\"");
     }
 
-    /** With the default sizes and all loads, nothing is missing. */
+    /** With the default sizes and all loads, nothing is missing except on the S3 WAL. */
     private static void writeMissingRecords(HeadlineServer server, long replayRecords) throws Exception {
         long missing = replayRecords - server.records(WIDE + ".*");
         long newer = server.records(SINGLE + ".*");
         if (missing > 0) {
-            server.produce(wideTopic(server, 1), missing, Client.LARGE_BATCHES.settings);
+            server.produce(wideTopic(server, 1), missing, FILL);
             newer = 0;
         }
         long missingNewer = Math.min(TAIL_CACHE_RECORDS, replayRecords / 2) - newer;
         if (missingNewer > 0) {
             server.createTopicIfAbsent(SINGLE + 1, 1);
-            server.produce(SINGLE + 1, missingNewer, Client.LARGE_BATCHES.settings);
+            server.produce(SINGLE + 1, missingNewer, FILL);
         }
     }
 
-    /** Creating a topic writes to each partition in sequence, which takes seconds on the S3 WAL, so all its rounds use one topic. */
+    /** Creating a topic writes to each partition in sequence, which takes seconds on a store, so all its rounds use one topic. */
     private static String wideTopic(HeadlineServer server, int round) throws Exception {
-        String topic = WIDE + (server.column() == Column.S3 ? 1 : round);
+        String topic = WIDE + (ON_DISK.contains(server.column()) ? round : 1);
         server.createTopicIfAbsent(topic, PARTITIONS);
         return topic;
     }

@@ -63,6 +63,16 @@ final class Turns {
         servers.forEach(this::closeAccount);
     }
 
+    /** Stops a server that has no further turns, to free its memory. */
+    void retire(Column column) throws IOException {
+        for (HeadlineServer server : List.copyOf(servers)) {
+            if (server.column() == column) {
+                servers.remove(server);
+                server.close();
+            }
+        }
+    }
+
     private void closeAccount(HeadlineServer server) {
         Account account = accounts.remove(server.column());
         if (account != null) {

@@ -52,10 +52,8 @@ final class ClusterAdmin implements AutoCloseable {
         return admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());
     }
 
-    /** A broker that does not lead the quorum. */
-    int otherThanController() throws InterruptedException, ExecutionException {
-        int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-        return leader % Nodes.VOTERS + 1;
+    int activeController() throws InterruptedException, ExecutionException {
+        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
 
     /** Reassigns the partitions to a single broker, and waits until it leads all of them and no reassignment is in progress. */

@@ -38,11 +38,6 @@ final class FreshetNodes implements Nodes {
     }
 
     @Override
-    public String kind() {
-        return "freshet";
-    }
-
-    @Override
     public String bootstrap() {
         return cluster.nodes().stream()
                 .limit(VOTERS)
@@ -56,8 +51,8 @@ final class FreshetNodes implements Nodes {
     }
 
     @Override
-    public void kill(int id) {
-        processes.get(id - 1).kill();
+    public ProcessHandle process(int id) {
+        return processes.get(id - 1).find().orElseThrow();
     }
 
     @Override

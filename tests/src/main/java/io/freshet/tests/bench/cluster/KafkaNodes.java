@@ -15,24 +15,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/** Apache Kafka with the JVM flags of its start script, except for a configurable heap size. */
+/** Apache Kafka with the JVM flags of its start script. */
 final class KafkaNodes implements Nodes {
     private final Path libraries;
     private final Path directory;
-    private final String heap;
     private final List<Integer> ports = new ArrayList<>();
     private final List<Integer> controllerPorts = new ArrayList<>();
     private final Process[] processes = new Process[COUNT];
 
-    /**
-     * Formats the nodes' directories.
-     *
-     * @param sessionMs after which a silent broker is fenced; 0: as Kafka has it
-     */
-    KafkaNodes(Path libraries, Path directory, String heap, int sessionMs) throws IOException, InterruptedException {
+    /** Formats the nodes' directories. */
+    KafkaNodes(Path libraries, Path directory) throws IOException, InterruptedException {
         this.libraries = libraries;
         this.directory = directory;
-        this.heap = heap;
         choosePorts();
         String voters = IntStream.rangeClosed(1, VOTERS)
                 .mapToObj(id -> id + "@127.0.0.1:" + controllerPorts.get(id - 1) + ":" + Uuid.randomUuid())
@@ -40,7 +34,7 @@ final class KafkaNodes implements Nodes {
         String clusterId = Uuid.randomUuid().toString();
         for (int id = 1; id <= COUNT; id++) {
             Files.createDirectories(directory(id));
-            Files.write(properties(id), settings(id, sessionMs));
+            Files.write(properties(id), settings(id));
             List<String> format = java(
                     "-Xmx256m",
                     "kafka.tools.StorageTool",
@@ -69,9 +63,9 @@ final class KafkaNodes implements Nodes {
         return id <= VOTERS;
     }
 
-    private List<String> settings(int id, int sessionMs) {
+    private List<String> settings(int id) {
         String controller = isVoter(id) ? ",CONTROLLER://127.0.0.1:" + controllerPorts.get(id - 1) : "";
-        List<String> lines = new ArrayList<>(List.of(
+        return List.of(
                 "process.roles=" + (isVoter(id) ? "broker,controller" : "broker"),
                 "node.id=" + id,
                 "listeners=PLAINTEXT://127.0.0.1:" + ports.get(id - 1) + controller,
@@ -82,12 +76,7 @@ final class KafkaNodes implements Nodes {
                                 .limit(VOTERS)
                                 .map(port -> "127.0.0.1:" + port)
                                 .collect(Collectors.joining(",")),
-                "log.dirs=" + directory(id).resolve("data")));
-        if (sessionMs > 0) {
-            lines.add("broker.session.timeout.ms=" + sessionMs);
-            lines.add("broker.heartbeat.interval.ms=" + Math.max(1, sessionMs / 6));
-        }
-        return lines;
+                "log.dirs=" + directory(id).resolve("data"));
     }
 
     private Path properties(int id) {
@@ -104,27 +93,23 @@ final class KafkaNodes implements Nodes {
     }
 
     @Override
-    public String kind() {
-        return "kafka";
-    }
-
-    @Override
     public String bootstrap() {
         return ports.stream().limit(VOTERS).map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     @Override
     public void start(int id) throws IOException {
-        List<String> flags = new ArrayList<>(List.of(heap.split(" ", -1)));
-        flags.addAll(List.of(
+        List<String> command = java(
+                "-Xms1g",
+                "-Xmx1g",
                 "-server",
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "kafka.Kafka",
-                properties(id).toString()));
-        processes[id - 1] = new ProcessBuilder(java(flags.toArray(String[]::new)))
+                properties(id).toString());
+        processes[id - 1] = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory(id).resolve("server.log").toFile()))
@@ -132,8 +117,8 @@ final class KafkaNodes implements Nodes {
     }
 
     @Override
-    public void kill(int id) {
-        processes[id - 1].destroyForcibly().onExit().join();
+    public ProcessHandle process(int id) {
+        return processes[id - 1].toHandle();
     }
 
     @Override

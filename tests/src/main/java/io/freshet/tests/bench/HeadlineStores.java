@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.bench;
+
+import io.freshet.objectstore.ListPrices;
+import io.freshet.tests.bench.HeadlineTable.Column;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The simulated stores of one column: S3, and three S3 Express buckets of which the first is in the broker's zone. */
+record HeadlineStores(ModelStore main, List<ModelStore> express) implements AutoCloseable {
+    static HeadlineStores start() throws IOException {
+        List<ModelStore> express = new ArrayList<>();
+        for (int zone = 0; zone < 3; zone++) {
+            express.add(new ModelStore(StoreLatency.likeS3Express(11 + zone, zone > 0)));
+        }
+        return new HeadlineStores(new ModelStore(StoreLatency.likeS3(7)), express);
+    }
+
+    /** The only settings that differ from the defaults. */
+    Map<String, String> settings(Column column) {
+        return switch (column) {
+            case KAFKA -> Map.of();
+            // With undo, the deletion load would remove no objects, while Kafka removes its files.
+            case BLOCK -> Map.of("wal.lanes", "block", "wal.lane", "block", "undo.retention.ms", "0");
+            case EXPRESS ->
+                Map.of(
+                        "storage.uri",
+                        main.uri(),
+                        "wal.lanes",
+                        "express,s3",
+                        "wal.lane",
+                        "express",
+                        "wal.express.uris",
+                        express.stream().map(ModelStore::uri).collect(Collectors.joining(",")));
+            case S3 -> Map.of("storage.uri", main.uri(), "wal.lanes", "s3", "wal.lane", "s3");
+        };
+    }
+
+    /** What AWS would charge for the WAL requests so far. */
+    double walDollars() {
+        return main.walDollars(ListPrices.S3)
+                + express.stream()
+                        .mapToDouble(store -> store.walDollars(ListPrices.S3_EXPRESS))
+                        .sum();
+    }
+
+    @Override
+    public void close() throws IOException {
+        main.close();
+        for (ModelStore store : express) {
+            store.close();
+        }
+    }
+}
