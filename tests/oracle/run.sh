@@ -13,7 +13,7 @@ fi
 tests=$(IFS=,; echo "$*")
 result=0
 mvn -B -ntp -Dquick -Pslow -pl tests/oracle -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
-  -Dit.test=None -Dfailsafe.failIfNoSpecifiedTests=false \
+  -Dit.test=None -Dtest.jit= -Dfailsafe.failIfNoSpecifiedTests=false \
   -Doracle.tests="$tests" -Doracle.try.excluded="${TRY_EXCLUDED:-false}" || result=$?
 tests/oracle/count.py
 exit "$result"
