@@ -80,17 +80,7 @@ class BadInputIT {
 
     @BeforeAll
     static void start() throws Exception {
-        // Each partition of a coordinator keeps a buffer of 512 KiB after its first write, which would look like a
-        // leak.
-        server = EmbeddedServer.start(
-                directory,
-                Map.of(
-                        "offsets.topic.num.partitions",
-                        "4",
-                        "transaction.state.log.num.partitions",
-                        "4",
-                        "share.coordinator.state.topic.num.partitions",
-                        "4"));
+        server = EmbeddedServer.start(directory, Map.of());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             var created = admin.createTopics(List.of(
                     new NewTopic("healthy", 1, (short) 1),
