@@ -381,9 +381,13 @@ class BadInputIT {
                 healthy.send(new ProducerRecord<>("healthy", new byte[200_000])).get(20, TimeUnit.SECONDS);
                 System.out.printf("a larger send: %d ms%n", (System.nanoTime() - begin) / 1_000_000);
             }
-            assertThat(clients.ended()).isGreaterThan(100);
-            assertThat(server.metric("freshet_network_errors_total{reason=\"stalled\""))
-                    .isGreaterThan(100);
+            Awaitility.await("stalled connections are closed")
+                    .atMost(Duration.ofSeconds(20))
+                    .untilAsserted(() -> {
+                        assertThat(clients.ended()).isGreaterThan(100);
+                        assertThat(server.metric("freshet_network_errors_total{reason=\"stalled\""))
+                                .isGreaterThan(100);
+                    });
         });
     }
 
