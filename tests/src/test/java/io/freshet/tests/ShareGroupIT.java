@@ -273,6 +273,38 @@ class ShareGroupIT {
         }
     }
 
+    @Test
+    void aMemberContinuesAfterOneOfItsTopicsWithManyPartitionsIsDeleted() throws Exception {
+        try (SmallServer server = start();
+                Admin admin = admin(server);
+                var producer = producer(server)) {
+            prepare(admin, 1);
+            // The member must fetch before it learns of the deletion.
+            configure(admin, "share.heartbeat.interval.ms", "3000");
+            new Clients(server.bootstrap()).createTopic("large", 600, Map.of());
+            producer.send(new ProducerRecord<>("large", "before")).get();
+            try (var consumer = consumer(server, Map.of("allow.auto.create.topics", false))) {
+                consumer.subscribe(List.of(TOPIC, "large"));
+                awaitValue(consumer, "before");
+
+                admin.deleteTopics(List.of("large")).all().get(30, TimeUnit.SECONDS);
+
+                // A fetch that was already waiting may return the first record.
+                for (String value : names(0, 3)) {
+                    producer.send(new ProducerRecord<>(TOPIC, value)).get();
+                    awaitValue(consumer, value);
+                }
+            }
+        }
+    }
+
+    private static void awaitValue(KafkaShareConsumer<String, String> consumer, String value) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(consumer.poll(Duration.ofMillis(200)))
+                        .extracting(ConsumerRecord::value)
+                        .contains(value));
+    }
+
     private static void prepare(Admin admin, int partitions) throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, partitions, (short) 1)))
                 .all()

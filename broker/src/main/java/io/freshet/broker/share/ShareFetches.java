@@ -21,7 +21,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ShareSessionLimitReachedException;
-import org.apache.kafka.common.errors.ShareSessionNotFoundException;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
@@ -94,7 +93,7 @@ final class ShareFetches {
                             !batchesByPartition.isEmpty(),
                             request.connectionId());
         } catch (ShareSessionLimitReachedException e) {
-            failAfterWait(request, partitions, e);
+            afterWait(data, partitions, () -> AsyncResponses.fail(request, e));
             return;
         }
         if (opens) {
@@ -103,11 +102,13 @@ final class ShareFetches {
         ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
         if (hasTooManyUnknown(wanted)) {
             partitions.release(group, member);
-            failAfterWait(
-                    request,
+            // The Java client forgets the partitions of a deleted topic only after it has opened a session.
+            Errors error = opens ? Errors.NONE : Errors.SHARE_SESSION_NOT_FOUND;
+            afterWait(
+                    data,
                     partitions,
-                    new ShareSessionNotFoundException("The share session was closed, because more than "
-                            + MAX_UNKNOWN_PARTITIONS + " of its partitions do not exist"));
+                    () -> request.respond(ShareFetchResponse.of(
+                            error, 0, new LinkedHashMap<>(), List.of(), acknowledgements.lockMs(group))));
             return;
         }
         var taken =
@@ -126,11 +127,8 @@ final class ShareFetches {
     }
 
     /** Otherwise, the consumer would ask again without a pause. */
-    private static void failAfterWait(KafkaRequest request, SharePartitions partitions, RuntimeException error) {
-        partitions
-                .manager()
-                .createIdleShareFetchTimerTask(waitMs(((ShareFetchRequest) request.body()).data()))
-                .whenComplete((done, failure) -> AsyncResponses.fail(request, error));
+    private static void afterWait(ShareFetchRequestData data, SharePartitions partitions, Runnable respond) {
+        partitions.manager().createIdleShareFetchTimerTask(waitMs(data)).whenComplete((done, failure) -> respond.run());
     }
 
     /** Once for each connection, however many sessions it opens. */

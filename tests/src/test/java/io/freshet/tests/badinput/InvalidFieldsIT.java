@@ -156,6 +156,9 @@ class InvalidFieldsIT {
             assertThat(shareFetch(connection, 0, 400)).isEqualTo(Errors.NONE);
             assertThat(shareFetch(connection, 1, 400)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
             assertThat(shareFetch(connection, 2, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+
+            assertThat(shareFetch(connection, 0, 800)).isEqualTo(Errors.NONE);
+            assertThat(shareFetch(connection, 1, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
         }
     }
 
