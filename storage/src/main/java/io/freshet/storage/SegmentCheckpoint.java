@@ -49,7 +49,7 @@ public record SegmentCheckpoint(
     public interface Source {
         /**
          * The state at the stream's present end offset, consistent with it. Called from an upload thread; the owner takes
-         * its own lock.
+         * its own lock. It fails with UNAVAILABLE while the owner is opening or reopening, and a later upload retries.
          */
         SegmentCheckpoint checkpoint();
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.storage.upload;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.tail.StreamTail;
 import io.freshet.storage.tail.TailRun;
@@ -81,10 +83,13 @@ final class UploadRound {
             return Optional.of(
                     new Candidate(tail, source, leaderEpoch, checkpoint, tail.whenDurable(checkpoint.endOffset())));
         } catch (RuntimeException e) {
-            LOG.warn(
-                    "Stream {} provided no state for sealing a segment; deferring it to the next upload",
-                    tail.streamId(),
-                    e);
+            boolean isOpening = e instanceof FreshetException known && known.kind() == ErrorKind.UNAVAILABLE;
+            if (!isOpening) {
+                LOG.warn(
+                        "Stream {} provided no state for sealing a segment; deferring it to the next upload",
+                        tail.streamId(),
+                        e);
+            }
             leftOver.run();
             return Optional.empty();
         }
