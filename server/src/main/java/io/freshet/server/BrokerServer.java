@@ -184,6 +184,11 @@ public final class BrokerServer implements NodeServer {
         return wired.metadata().image();
     }
 
+    /** Completes when the authorizer and the other metadata listeners have caught up with the current {@link #image}. */
+    public CompletableFuture<Void> awaitListeners() {
+        return wired.metadata().awaitOffset(image().offset());
+    }
+
     @Override
     public String describe() {
         return "node " + config.nodeId() + " of cluster " + clusterId() + " on " + bootstrap() + ", objects in "

@@ -123,6 +123,9 @@ final class HostedCluster implements AutoCloseable {
     /** A node's metadata: its offset in the metadata log, then Kafka's records in Base64. For a stopped node, returns the controller's. */
     String image(int id) {
         MetadataImage image = (running.containsKey(id) ? broker(id) : controller).image();
+        if (running.containsKey(id)) {
+            broker(id).awaitListeners().join(); // tests expect the ACLs of the image to be in effect
+        }
         RecordListWriter writer = new RecordListWriter();
         image.write(
                 writer,
