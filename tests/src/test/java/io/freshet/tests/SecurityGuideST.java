@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of {@code docs/guides/security.md} verbatim, except for their ports. The server starts with the settings of later
- * sections already applied.
+ * Runs the commands of {@code docs/guides/security.md}, and the first ones of {@code http-security.md}, verbatim except for their ports.
+ * The server starts with the settings of later sections already applied.
  */
 @Slow.Security
 class SecurityGuideST {
@@ -31,6 +31,7 @@ class SecurityGuideST {
     Path directory;
 
     private String page;
+    private String httpPage;
 
     @BeforeEach
     void unpack() throws IOException {
@@ -39,6 +40,9 @@ class SecurityGuideST {
             Files.createSymbolicLink(directory.resolve(part), distribution.resolve(part));
         }
         page = Files.readString(distribution.resolve("docs/guides/security.md"));
+        httpPage = Files.readString(distribution.resolve("docs/guides/http-security.md"))
+                .replace(":8443", ":" + FreshetProcess.freePort())
+                .replace("-u admin", "-u admin:admin-secret");
         for (String port : List.of("9092", "9093", "9094")) {
             page = page.replace(":" + port, ":" + FreshetProcess.freePort());
         }
@@ -71,6 +75,7 @@ class SecurityGuideST {
                     .as(Files.readString(directory.resolve("server.log")))
                     .isTrue();
             assertThat(run(first.get(2)).output()).contains("Created topic hello");
+            assertThat(run(blocks(httpPage, "Authentication").get(0)).output()).contains("\"hello\"");
             assertThat(run(blocks("Delegation tokens").get(0)).output()).contains("User:admin", "User:scheduler");
             assertThat(run(blocks("Enable ACLs").get(1)).output())
                     .contains("name=sales-, patternType=PREFIXED", "principal=User:report", "operation=READ");
@@ -90,13 +95,17 @@ class SecurityGuideST {
                 blocks("Enable ACLs").get(0).strip(),
                 "delegation.token.secret.key=secret",
                 "log.dirs=" + directory.resolve("data"),
-                "http.listener=",
+                blocks(httpPage, "HTTPS").get(0).strip(),
                 "END",
                 "");
     }
 
-    /** The commands and settings below a heading of the page, up to the next one. */
     private List<String> blocks(String heading) {
+        return blocks(page, heading);
+    }
+
+    /** The commands and settings below a heading of the page, up to the next one. */
+    private static List<String> blocks(String page, String heading) {
         String section = page.split("\n#+ " + heading + "\n", 2)[1].split("\n#+ ", 2)[0];
         List<String> parts = Arrays.asList(section.split("(?m)^```\n"));
         List<String> blocks = new ArrayList<>();

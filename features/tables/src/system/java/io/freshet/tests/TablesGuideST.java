@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the examples of {@code docs/guides/tables.md}: its {@code sh} blocks are the commands, and its {@code text} blocks their output. Only
- * the ports differ, and the broker writes tables in its own process.
+ * the ports differ, and the broker writes tables in its own process. The first example of each related guide follows.
  */
 @Slow.Tables
 class TablesGuideST {
@@ -35,6 +36,7 @@ class TablesGuideST {
 
     private String page = "";
     private String http = "";
+    private String bootstrap = "";
 
     /** @param output null if the page shows none */
     private record Step(String commands, @Nullable String output) {}
@@ -44,10 +46,8 @@ class TablesGuideST {
         int port = FreshetProcess.freePort();
         int httpPort = FreshetProcess.freePort();
         http = "localhost:" + httpPort;
-        page = Files.readString(FreshetProcess.distribution().resolve("docs/guides/tables.md"))
-                .replace("localhost:9092", "localhost:" + port)
-                .replace("bin/freshet query", "bin/freshet query --http " + http)
-                .replace("bin/freshet table verify", "bin/freshet table verify --http " + http);
+        bootstrap = "localhost:" + port;
+        page = guide("tables");
         Path log = directory.resolve("server.log");
         String up = steps("Start a broker").get(0).commands().strip() + " --data " + directory.resolve("data")
                 + " --port " + port + " --http-port " + httpPort + " --override table.writer.process=false";
@@ -72,10 +72,27 @@ class TablesGuideST {
             for (String example : EXAMPLES) {
                 check(steps(example));
             }
+            assertThat(runFirstExample("table-formats")).contains("Created topic payments");
+            assertThat(runFirstExample("table-upserts")).contains("Created topic customers");
+            assertThat(runFirstExample("table-catalogs")).contains("\"sales\"", "\"clicks\"");
+            assertThat(runFirstExample("schema-registry")).contains("\"Order\"", "[\"orders-value\"]");
+            assertThat(runFirstExample("cost")).contains("clicks");
         } finally {
             server.destroy();
             server.waitFor();
         }
+    }
+
+    private String guide(String name) throws IOException {
+        return Files.readString(FreshetProcess.distribution().resolve("docs/guides/" + name + ".md"))
+                .replace("localhost:9092", bootstrap)
+                .replace("localhost:8080", http)
+                .replace("order.avsc", directory.resolve("order.avsc").toString())
+                .replaceAll("bin/freshet (query|table verify|schemas \\w+)", "$0 --http " + http);
+    }
+
+    private String runFirstExample(String name) throws Exception {
+        return run(BLOCK.matcher(guide(name)).results().findFirst().orElseThrow().group(1));
     }
 
     private void check(List<Step> steps) throws Exception {
