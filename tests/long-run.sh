@@ -61,12 +61,10 @@ run_ecosystem() { tests/ecosystem/run.sh; }
 run_registry() { tests/registry/run.sh; }
 run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
-run_faults() { bin/freshet-check --brokers 5 --seconds $((minutes * 60)); }
-run_express() {
-  # Three brokers, four S3 servers and the clients fit on two cores with one JIT compiler, a lower load and fewer slots.
-  KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --lane express --brokers 3 --rate 200 --seconds $((minutes * 60)) \
-    --override wal.express.puts.per.second=10
-}
+# With one JIT compiler and a lower load, the servers fit on two cores. Otherwise, restarts take the time that is meant for faults.
+inject_faults() { KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --rate 200 --seconds $((minutes * 60)) "$@"; }
+run_faults() { inject_faults --brokers 5; }
+run_express() { inject_faults --lane express --brokers 3 --override wal.express.puts.per.second=10; }
 run_clouds() {
   tests/clients/install-clouds.sh &&
     system_tests 'CheckerST#clientsSeeNoAnomalyOnOtherClouds' -Dfreshet.check.seconds=$((${MINUTES:-10} * 60))
