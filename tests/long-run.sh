@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests that are too long for CI, one part after the other; all parts take about seven hours. Arguments select parts.
+# Runs the tests that are too long for CI, one part after the other; all parts take about twelve hours on two cores. Arguments select parts.
 # A failed part does not stop the others. The exit code is 1 if any part failed.
 # A part also fails if a system test is skipped because a program is missing. On Debian, .ci/install installs them all.
 #
