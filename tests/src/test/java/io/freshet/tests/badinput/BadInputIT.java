@@ -67,6 +67,11 @@ class BadInputIT {
 
     private static final String USED_MEMORY = "freshet_network_request_memory_bytes";
 
+    /** Inter-broker requests with random epochs fence later ones. Kafka's coordinators log these correct rejections as errors. */
+    private static final List<String> FENCED = List.of(
+            "TransactionCoordinatorFencedException: Invalid coordinator epoch",
+            "rejected the request because the state epoch did not match");
+
     @TempDir
     static Path directory;
 
@@ -136,7 +141,9 @@ class BadInputIT {
                 });
         System.gc();
         healthyClientWorks();
-        assertThat(LOG.errors()).isEmpty();
+        assertThat(LOG.errors())
+                .filteredOn(error -> FENCED.stream().noneMatch(error::contains))
+                .isEmpty();
     }
 
     private static void healthyClientWorks() throws Exception {
