@@ -92,7 +92,8 @@ class TablesGuideST {
     }
 
     private String runFirstExample(String name) throws Exception {
-        return run(BLOCK.matcher(guide(name)).results().findFirst().orElseThrow().group(1));
+        return run(
+                BLOCK.matcher(guide(name)).results().findFirst().orElseThrow().group(1));
     }
 
     private void check(List<Step> steps) throws Exception {
