@@ -44,7 +44,6 @@ import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -362,21 +361,13 @@ public final class QuorumNode implements MetadataNode {
     public CompletableFuture<ApiMessage> handlePeerRequest(
             ApiMessage request, short apiVersion, @Nullable String listener) {
         Optional<String> objection =
-                request instanceof AddRaftVoterRequestData added ? objectionTo(added) : Optional.empty();
+                request instanceof AddRaftVoterRequestData ? path.objectionToVoters() : Optional.empty();
         if (objection.isPresent()) {
             return CompletableFuture.completedFuture(new AddRaftVoterResponseData()
                     .setErrorCode(Errors.INVALID_REQUEST.code())
                     .setErrorMessage(objection.get()));
         }
         return log.handleRequest(request, apiVersion, listener);
-    }
-
-    private Optional<String> objectionTo(AddRaftVoterRequestData request) {
-        // Either would end a thread of Kafka's Raft client, and with it this node.
-        return request.listeners().stream()
-                        .anyMatch(listener -> Utils.isBlank(listener.name()) || Utils.isBlank(listener.host()))
-                ? Optional.of("A listener of the new voter has no name or no host")
-                : path.objectionToVoters();
     }
 
     @Override

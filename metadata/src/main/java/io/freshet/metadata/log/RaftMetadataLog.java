@@ -295,6 +295,10 @@ public final class RaftMetadataLog implements MetadataLog {
     @Override
     public CompletableFuture<ApiMessage> handleRequest(
             ApiMessage request, short apiVersion, @Nullable String listener) {
+        if (PeerListeners.hasIncomplete(request)) {
+            return CompletableFuture.failedFuture(
+                    new FreshetException(ErrorKind.INVALID, "Each listener of a voter needs a name and a host"));
+        }
         if (request instanceof FetchSnapshotRequestData fetch) {
             return snapshots.respond(fetch, fromStart -> handle(fromStart, apiVersion, listener));
         }
