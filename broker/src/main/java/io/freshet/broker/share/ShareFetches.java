@@ -11,9 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -52,7 +50,6 @@ final class ShareFetches {
     private final Acknowledgements acknowledgements;
     private final LeaderHints leaders;
     private final int maxBytes;
-    private final Set<String> watchedConnections = ConcurrentHashMap.newKeySet();
 
     ShareFetches(ShareParts parts, Acknowledgements acknowledgements) {
         this.parts = parts;
@@ -96,8 +93,9 @@ final class ShareFetches {
             afterWait(data, partitions, () -> AsyncResponses.fail(request, e));
             return;
         }
-        if (opens) {
-            watchConnection(request, partitions);
+        String connectionId = request.connectionId();
+        if (opens && partitions.opened(connectionId, group, member)) {
+            request.whenDisconnected(() -> parts.executor().execute(() -> partitions.disconnected(connectionId)));
         }
         ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
         if (hasTooManyUnknown(wanted)) {
@@ -129,17 +127,6 @@ final class ShareFetches {
     /** Otherwise, the consumer would ask again without a pause. */
     private static void afterWait(ShareFetchRequestData data, SharePartitions partitions, Runnable respond) {
         partitions.manager().createIdleShareFetchTimerTask(waitMs(data)).whenComplete((done, failure) -> respond.run());
-    }
-
-    /** Once for each connection, however many sessions it opens. */
-    private void watchConnection(KafkaRequest request, SharePartitions partitions) {
-        String connectionId = request.connectionId();
-        if (watchedConnections.add(connectionId)) {
-            request.whenDisconnected(() -> {
-                watchedConnections.remove(connectionId);
-                parts.executor().execute(() -> partitions.disconnected(connectionId));
-            });
-        }
     }
 
     /** A session keeps the partitions that were added to it, so a client could fill the heap with made-up ones. */

@@ -2,6 +2,7 @@
 package io.freshet.tests.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.Clients;
 import java.io.IOException;
@@ -153,22 +154,40 @@ class InvalidFieldsIT {
     @Test
     void aShareSessionKeepsOnlyAFewUnknownPartitions() throws Exception {
         try (RawConnection connection = new RawConnection(server.port())) {
-            assertThat(shareFetch(connection, 0, 400)).isEqualTo(Errors.NONE);
-            assertThat(shareFetch(connection, 1, 400)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
-            assertThat(shareFetch(connection, 2, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+            assertThat(shareFetch(connection, "m", 0, 400)).isEqualTo(Errors.NONE);
+            assertThat(shareFetch(connection, "m", 1, 400)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+            assertThat(shareFetch(connection, "m", 2, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
 
-            assertThat(shareFetch(connection, 0, 800)).isEqualTo(Errors.NONE);
-            assertThat(shareFetch(connection, 1, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+            assertThat(shareFetch(connection, "m", 0, 800)).isEqualTo(Errors.NONE);
+            assertThat(shareFetch(connection, "m", 1, 1)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
         }
     }
 
-    private static Errors shareFetch(RawConnection connection, int epoch, int partitionCount) throws IOException {
+    @Test
+    void aClosedConnectionEndsAllItsShareSessionsButNoOthers() throws Exception {
+        try (RawConnection other = new RawConnection(server.port())) {
+            try (RawConnection closed = new RawConnection(server.port())) {
+                for (String member : List.of("first", "moved", "last")) {
+                    assertThat(shareFetch(closed, member, 0, 0)).isEqualTo(Errors.NONE);
+                }
+                assertThat(shareFetch(other, "moved", 0, 0)).isEqualTo(Errors.NONE);
+            }
+            for (String member : List.of("first", "last")) {
+                // While the session exists, the error is that of the wrong epoch.
+                await().until(() -> shareFetch(other, member, 9, 0) == Errors.SHARE_SESSION_NOT_FOUND);
+            }
+            assertThat(shareFetch(other, "moved", 1, 0)).isEqualTo(Errors.NONE);
+        }
+    }
+
+    private static Errors shareFetch(RawConnection connection, String member, int epoch, int partitionCount)
+            throws IOException {
         var topic = new ShareFetchRequestData.FetchTopic().setTopicId(Uuid.randomUuid());
         for (int index = 0; index < partitionCount; index++) {
             topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(index));
         }
         ShareFetchRequestData request =
-                new ShareFetchRequestData().setGroupId("g").setMemberId("m").setShareSessionEpoch(epoch);
+                new ShareFetchRequestData().setGroupId("g").setMemberId(member).setShareSessionEpoch(epoch);
         request.topics().add(topic);
         return ((ShareFetchResponse) send(connection, 1, request)).error();
     }
