@@ -107,7 +107,7 @@ public final class WalBuckets {
     }
 
     /** Whether the WAL of a former registration has lost two stores, so that only an operator can end it. */
-    boolean needsOperator() {
+    public boolean needsOperator() {
         return world.cluster().manifests().wals().stream()
                 .anyMatch(wal -> wal.isExpress()
                         && !wal.isSealed()

@@ -24,6 +24,7 @@ public final class Course {
     private final QuorumChaos chaos;
     private final QuorumClients clients;
     private final ServiceCheck service;
+    private boolean needsOperator;
 
     public Course(QuorumWorld world, Workload load) {
         this.world = world;
@@ -64,7 +65,7 @@ public final class Course {
     }
 
     public boolean isFine() {
-        return violation() == null;
+        return violation() == null && !needsOperator;
     }
 
     private void run() {
@@ -202,12 +203,20 @@ public final class Course {
         audit();
     }
 
-    /** Lets virtual time pass until {@code condition} holds; it is a violation if that takes longer than {@code limitMs}. */
+    /**
+     * Lets virtual time pass until {@code condition} holds. The run ends if that takes longer than {@code limitMs}, which is a violation
+     * unless only an operator can help.
+     */
     public void runUntil(long limitMs, BooleanSupplier condition, Supplier<String> otherwise) {
         long endMs = world.time.nowMs() + limitMs;
         while (isFine() && !condition.getAsBoolean()) {
             if (world.time.nowMs() >= endMs) {
-                world.ledger.violated("After " + limitMs + " ms, " + otherwise.get());
+                needsOperator = load.needsOperator();
+                if (needsOperator) {
+                    world.counts.add("WAL has lost two stores and waits for an operator");
+                } else {
+                    world.ledger.violated("After " + limitMs + " ms, " + otherwise.get());
+                }
                 return;
             }
             world.time.runUntilMs(world.time.nowMs() + STEP_MS);

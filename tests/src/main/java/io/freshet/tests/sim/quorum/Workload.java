@@ -21,6 +21,11 @@ public interface Workload {
     @Nullable
     String whoWaits();
 
+    /** Whether the faults have exceeded what the cluster can recover from without an operator. */
+    default boolean needsOperator() {
+        return false;
+    }
+
     /** The cluster is healed and serves: all that was appended becomes committed. */
     void settle(Course course);
 

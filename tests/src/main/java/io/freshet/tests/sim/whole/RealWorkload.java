@@ -8,6 +8,7 @@ import io.freshet.tests.sim.SimConsumer;
 import io.freshet.tests.sim.SimProducer;
 import io.freshet.tests.sim.SimRandom;
 import io.freshet.tests.sim.WalAudit;
+import io.freshet.tests.sim.WalBuckets;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Course;
 import io.freshet.tests.sim.quorum.NodeRun;
@@ -181,6 +182,12 @@ final class RealWorkload implements Workload {
         }
         String inFeature = feature == null ? null : feature.whoWaits();
         return inFeature != null || transactions == null ? inFeature : transactions.whoWaits();
+    }
+
+    @Override
+    public boolean needsOperator() {
+        WalBuckets buckets = world.buckets();
+        return buckets != null && buckets.needsOperator();
     }
 
     /** Everything is uploaded; then nothing is left that the quorum does not need. */
