@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -45,6 +46,7 @@ final class ShareFetches {
     private static final int MAX_WAIT_MS = 10_000;
 
     private static final int MAX_UNKNOWN_PARTITIONS = 500;
+    private static final int RETRY_MS = 1_000;
 
     private final ShareParts parts;
     private final Acknowledgements acknowledgements;
@@ -77,6 +79,7 @@ final class ShareFetches {
         if (!opens && !forgotten.isEmpty()) {
             added.removeAll(new HashSet<>(forgotten)); // a session would keep the memory for them
         }
+        var own = new SessionConnections.Session(request.connectionId(), group, member);
         ShareFetchContext session;
         try {
             session = partitions
@@ -88,14 +91,13 @@ final class ShareFetches {
                             member,
                             data.shareSessionEpoch(),
                             !batchesByPartition.isEmpty(),
-                            request.connectionId());
+                            own.id());
         } catch (ShareSessionLimitReachedException e) {
             afterWait(data, partitions, () -> AsyncResponses.fail(request, e));
             return;
         }
-        String connectionId = request.connectionId();
-        if (opens && partitions.opened(connectionId, group, member)) {
-            request.whenDisconnected(() -> parts.executor().execute(() -> partitions.disconnected(connectionId)));
+        if (opens && partitions.connections().opened(own)) {
+            request.whenDisconnected(() -> endSessions(partitions, own.connectionId()));
         }
         ErroneousAndValidPartitionData wanted = session.getErroneousAndValidTopicIdPartitions();
         if (hasTooManyUnknown(wanted)) {
@@ -127,6 +129,18 @@ final class ShareFetches {
     /** Otherwise, the consumer would ask again without a pause. */
     private static void afterWait(ShareFetchRequestData data, SharePartitions partitions, Runnable respond) {
         partitions.manager().createIdleShareFetchTimerTask(waitMs(data)).whenComplete((done, failure) -> respond.run());
+    }
+
+    /** Retries while the executor's queue is full, because nothing else would end these sessions. */
+    private void endSessions(SharePartitions partitions, String connectionId) {
+        try {
+            parts.executor().execute(() -> partitions.connections().disconnected(connectionId));
+        } catch (RejectedExecutionException e) {
+            partitions
+                    .manager()
+                    .createIdleShareFetchTimerTask(RETRY_MS)
+                    .thenRun(() -> endSessions(partitions, connectionId));
+        }
     }
 
     /** A session keeps the partitions that were added to it, so a client could fill the heap with made-up ones. */

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import kafka.server.ReplicaManager;
 import kafka.server.share.SharePartitionManager;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -16,7 +11,6 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.apache.kafka.server.share.fetch.DelayedShareFetchPartitionKey;
 import org.apache.kafka.server.share.metrics.ShareGroupMetrics;
-import org.apache.kafka.server.share.session.ShareSession;
 import org.apache.kafka.server.share.session.ShareSessionCache;
 import org.apache.kafka.server.share.session.ShareSessionKey;
 import org.apache.kafka.server.util.timer.SystemTimer;
@@ -37,9 +31,7 @@ final class SharePartitions implements AutoCloseable {
     private final ShareGroupDLQManager deadLetters;
     private final ShareSessionCache sessions;
     private final SharePartitionManager manager;
-
-    /** Kafka's cache closes only the last session of a connection, and would keep the others forever. Guarded by this object. */
-    private final Map<String, Set<ShareSessionKey>> sessionsByConnection = new HashMap<>();
+    private final SessionConnections connections;
 
     SharePartitions(ShareParts parts) {
         ShareGroupConfig config = new ShareGroupConfig(parts.config());
@@ -50,6 +42,7 @@ final class SharePartitions implements AutoCloseable {
                 parts.executor());
         this.metrics = new ShareGroupMetrics(parts.time());
         this.sessions = new ShareSessionCache(config.shareGroupMaxShareSessions());
+        this.connections = new SessionConnections(sessions);
         ShareLogMetadata facts = new ShareLogMetadata(
                 parts.partitions(),
                 parts.executor(),
@@ -80,6 +73,10 @@ final class SharePartitions implements AutoCloseable {
         return manager;
     }
 
+    SessionConnections connections() {
+        return connections;
+    }
+
     /**
      * Rejects requests that Kafka's sessions would also reject, but would log as server errors.
      *
@@ -107,34 +104,6 @@ final class SharePartitions implements AutoCloseable {
         if (hasSession(group, member)) {
             manager.releaseSession(group, member);
         }
-    }
-
-    /** Records a new session. Returns true if it is the connection's first, so that the caller must arrange for {@link #disconnected}. */
-    synchronized boolean opened(String connectionId, String group, String member) {
-        boolean isFirst = !sessionsByConnection.containsKey(connectionId);
-        Set<ShareSessionKey> keys = sessionsByConnection.computeIfAbsent(connectionId, any -> new HashSet<>());
-        keys.removeIf(key -> !isOpenOn(connectionId, key));
-        keys.add(new ShareSessionKey(group, member));
-        return isFirst;
-    }
-
-    /** What a consumer had acquired is given to others when its connection ends. */
-    void disconnected(String connectionId) {
-        Set<ShareSessionKey> keys;
-        synchronized (this) {
-            keys = Objects.requireNonNull(sessionsByConnection.remove(connectionId));
-        }
-        sessions.connectionDisconnectListener().onDisconnect(connectionId);
-        for (ShareSessionKey key : keys) {
-            if (isOpenOn(connectionId, key)) {
-                manager.releaseSession(key.groupId(), key.memberId());
-            }
-        }
-    }
-
-    private boolean isOpenOn(String connectionId, ShareSessionKey key) {
-        ShareSession session = sessions.get(key);
-        return session != null && session.connectionId().equals(connectionId);
     }
 
     @Override
