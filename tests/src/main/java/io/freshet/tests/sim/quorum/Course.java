@@ -214,6 +214,7 @@ public final class Course {
                 needsOperator = load.needsOperator();
                 if (needsOperator) {
                     world.counts.add("WAL has lost two stores and waits for an operator");
+                    load.audit();
                 } else {
                     world.ledger.violated("After " + limitMs + " ms, " + otherwise.get());
                 }
