@@ -30,7 +30,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,8 +53,10 @@ class CloudStoresST {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final String scheme;
-    private CloudServer cloud;
     private String http;
+
+    @AutoClose
+    private CloudServer cloud;
 
     @TempDir
     Path directory;
@@ -67,11 +69,6 @@ class CloudStoresST {
     void startCloud() throws Exception {
         cloud = CloudServer.start(scheme);
         http = "localhost:" + FreshetProcess.freePort();
-    }
-
-    @AfterEach
-    void stopCloud() {
-        cloud.close();
     }
 
     @Test
