@@ -3,11 +3,13 @@
 #   kubernetes.sh [STEP]...
 # Without steps, it runs all of these, and then removes the box. With steps, the box stays up until the step `down`.
 #   up dry-run images install load upgrade hello voter scale pods restore autoscale verify secure
-# The steps `install` and `secure` start afresh. `install` uses the image of the last release (kubernetes/previous-image.sh),
+# The steps `install` and `secure` start afresh. `install` uses the chart and the image of the last release,
 # or this build's with FIRST_TAG=current.
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
 chart=$root/deploy/helm/freshet
+previous_commit=b51ef58a
+previous=$root/target/deploy/$previous_commit
 parts=$here/kubernetes
 load=$STATE/load
 timeout=${STEP_SECONDS:-300}
@@ -37,7 +39,7 @@ step_images() {
   "$here/image.sh" "$DIST" localhost/freshet:current >"$log" 2>&1 || fail "the image build; see $log"
   "$box" run ctr -n k8s.io images import "$WORK/images/freshet.tar" >>"$log"
   if ! "$box" run podman image exists localhost/freshet:previous; then
-    "$parts/previous-image.sh" >>"$log" 2>&1 || fail "the build of the previous image; see $log"
+    "$parts/previous-image.sh" "$previous_commit" "$previous" >>"$log" 2>&1 || fail "the build of the previous image; see $log"
     "$box" run ctr -n k8s.io images import "$WORK/images/previous.tar" >>"$log"
   fi
 }
@@ -45,8 +47,9 @@ step_images() {
 step_install() {
   [ ! -d "$load" ] || touch "$load/stop"
   remove_release
-  local since=$SECONDS
-  install_release --set "image.tag=${FIRST_TAG:-previous}"
+  local since=$SECONDS tag=${FIRST_TAG:-previous} chart=$chart
+  [ "$tag" != previous ] || chart=$previous/deploy/helm/freshet
+  install_release --set "image.tag=$tag"
   settle
   echo "install: 3 controllers and 2 brokers of $(of_pods '.spec.containers[0].image') are ready after $((SECONDS - since)) s"
 }
