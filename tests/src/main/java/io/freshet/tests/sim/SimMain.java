@@ -167,6 +167,13 @@ public final class SimMain {
         out.printf("Seeds from %d on%n", options.first);
         for (int i = 0; i < Math.max(1, options.threads); i++) {
             Thread thread = new Thread(() -> work(options, endMs, next, totals), "sim-" + i);
+            thread.setUncaughtExceptionHandler((worker, error) -> {
+                try {
+                    error.printStackTrace();
+                } finally {
+                    Runtime.getRuntime().halt(1); // also if the heap is too full to print
+                }
+            });
             thread.start();
             threads.add(thread);
         }

@@ -211,10 +211,10 @@ public final class Course {
         long endMs = world.time.nowMs() + limitMs;
         while (isFine() && !condition.getAsBoolean()) {
             if (world.time.nowMs() >= endMs) {
-                needsOperator = load.needsOperator();
-                if (needsOperator) {
+                if (load.needsOperator() && world.runs().stream().anyMatch(NodeRun::leads)) {
                     world.counts.add("WAL has lost two stores and waits for an operator");
-                    load.audit();
+                    audit();
+                    needsOperator = true;
                 } else {
                     world.ledger.violated("After " + limitMs + " ms, " + otherwise.get());
                 }

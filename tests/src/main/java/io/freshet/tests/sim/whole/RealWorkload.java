@@ -187,7 +187,7 @@ final class RealWorkload implements Workload {
     @Override
     public boolean needsOperator() {
         WalBuckets buckets = world.buckets();
-        return buckets != null && buckets.needsOperator();
+        return buckets != null && world.counts.of("store is emptied") > 0 && buckets.needsOperator();
     }
 
     /** Everything is uploaded; then nothing is left that the quorum does not need. */

@@ -26,6 +26,7 @@ class WholeSimulationTest {
     private static final int MIN_SEEDS = 8;
     private static final int MAX_SEEDS = 20;
     private static final int MIN_RECORDS = 2_000;
+    private static final int EXPRESS_SEEDS = 3;
     private static final int REPEATED_SEEDS = 2;
     private static final List<String> EVENTS = List.of(
             "crash",
@@ -80,6 +81,20 @@ class WholeSimulationTest {
         }
         assertThat(counts.of("record is omitted for a broker")).isPositive();
         assertThat(counts.of("end offset is stale on a broker")).isPositive();
+    }
+
+    @Test
+    @Slow.Simulation
+    @Slow.Cluster
+    void faultsOfExpressStoresViolateNothing() {
+        try (StatePool states = new StatePool(directory)) {
+            for (long seed = 1; seed <= EXPRESS_SEEDS; seed++) {
+                Outcome outcome = WholeSimulation.runOnBuckets(seed, states, null);
+                String replay = "bin/freshet-sim --kind whole-express --seed " + seed;
+                assertThat(outcome.violation()).as(replay).isNull();
+                assertThat(outcome.counts().of("restart at the end")).as(replay).isOne();
+            }
+        }
     }
 
     @Test
