@@ -5,7 +5,7 @@ package io.freshet.metadata.balance;
 public enum Resource {
     BYTES_IN("bytes in", 32 * 1024),
     BYTES_OUT("bytes out", 32 * 1024),
-    REQUESTS("requests", 5),
+    REQUESTS("requests", 100),
     /** Just below one: a broker that leads the mean rounded up or down is not out of balance, and no other is within it. */
     PARTITIONS("partitions", 0.999);
 

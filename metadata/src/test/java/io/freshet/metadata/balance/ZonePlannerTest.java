@@ -113,6 +113,34 @@ class ZonePlannerTest {
     }
 
     @Test
+    void theFluctuationsOfANearlyIdleClusterMoveNothing() {
+        zones("abc");
+        for (int topic = 0; topic < 12; topic++) {
+            topic(topic, HomeZone.NONE, 0, 1, 2);
+        }
+
+        Random random = new Random(1);
+        int moves = 0;
+        for (int round = 0; round < 100; round++) {
+            partitions.replaceAll(led -> with(led, led.leader(), new Load(500, 1_500, 4 * random.nextDouble()), true));
+            moves += step(100).moves().size();
+        }
+
+        assertThat(moves).isZero();
+    }
+
+    @Test
+    void manySmallRequestsAreBalanced() {
+        zones("aa");
+        topic(0, HomeZone.NONE, 0, 0, 1, 1);
+        partitions.replaceAll(led -> with(led, led.leader(), new Load(0, 0, led.leader() == 0 ? 200 : 0), true));
+
+        step(100);
+
+        assertThat(step(100).loads()).allMatch(broker -> broker.load().requests() == 200);
+    }
+
+    @Test
     void aHomeThatIsNotSteadyKeepsPartitionsButAttractsNone() {
         zones("ab");
         topic(0, new HomeZone("a", false), 0, 0, 0, 0, 0, 0, 1);
