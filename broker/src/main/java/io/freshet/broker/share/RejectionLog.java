@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
@@ -18,6 +19,8 @@ import org.slf4j.helpers.MessageFormatter;
  * suppressed. Thread-safe.
  */
 final class RejectionLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
+
     private final LongSupplier nanoTime;
     private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
 
@@ -41,6 +44,13 @@ final class RejectionLog {
 
     private void rejected(Logger log, String message, Object @Nullable [] arguments) {
         if (!warnings.tryAcquire(nanoTime.getAsLong())) {
+            return;
+        }
+        if (message.contains("leader epoch is smaller")) {
+            // This is routine after a move. Kafka's own loggers omit INFO by default.
+            LOG.info(
+                    "Fenced a former leader of a share partition: {}",
+                    MessageFormatter.basicArrayFormat(message, arguments));
             return;
         }
         log.warn(

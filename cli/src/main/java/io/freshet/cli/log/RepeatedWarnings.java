@@ -4,6 +4,7 @@ package io.freshet.cli.log;
 import io.freshet.common.runtime.Threads;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -35,7 +36,7 @@ public final class RepeatedWarnings extends AbstractFilter {
         this.context = context;
     }
 
-    /** Limits the warnings that reach the root logger of this process, also after its configuration is reloaded. */
+    /** Adds this filter and {@link FencedShareLeaders} to the root logger of this process, also after its configuration is reloaded. */
     public static void limit() {
         if (LogManager.getContext(false) instanceof LoggerContext context) {
             RepeatedWarnings filter = new RepeatedWarnings(context);
@@ -54,8 +55,10 @@ public final class RepeatedWarnings extends AbstractFilter {
 
     synchronized void attach() {
         LoggerConfig root = context.getConfiguration().getRootLogger();
-        root.removeFilter(this);
-        root.addFilter(this);
+        for (AbstractFilter filter : List.of(FencedShareLeaders.FILTER, this)) {
+            root.removeFilter(filter);
+            root.addFilter(filter);
+        }
     }
 
     @Override

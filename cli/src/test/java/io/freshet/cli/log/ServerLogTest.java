@@ -12,6 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.logging.log4j.Logger;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.WriterAppender;
@@ -75,6 +76,20 @@ class ServerLogTest {
         log.warn("Anything else");
 
         assertThat(events()).extracting(event -> event.get("message").asText()).containsExactly("Anything else");
+    }
+
+    @Test
+    void shareStateErrorsAreLoggedUnlessAFormerLeaderIsFenced() throws IOException {
+        var log = context.getLogger("org.apache.kafka.server.share.persister.PersisterStateManager$WriteStateHandler");
+
+        for (Errors error : List.of(Errors.FENCED_LEADER_EPOCH, Errors.FENCED_STATE_EPOCH)) {
+            log.error("Unable to perform write state RPC for key {}: {}", "jobs-0", error.message());
+            context.getLogger("kafka.server.share.SharePartition").error("Failed to write", error.exception());
+        }
+
+        assertThat(events())
+                .hasSize(2)
+                .allMatch(event -> event.toString().contains(Errors.FENCED_STATE_EPOCH.message()));
     }
 
     @Test
