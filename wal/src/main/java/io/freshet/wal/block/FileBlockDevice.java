@@ -191,7 +191,7 @@ public final class FileBlockDevice implements BlockDevice {
                 ErrorKind.UNAVAILABLE,
                 "The WAL " + path
                         + " is locked by another process or is already open in this one. Brokers cannot share a"
-                        + " WAL: stop the other broker, or configure a separate WAL for this one");
+                        + " WAL: stop the other broker, or, if both have the same wal.path, give each its own");
     }
 
     private static void fill(Path path, FileChannel channel, long sizeBytes) throws IOException {
