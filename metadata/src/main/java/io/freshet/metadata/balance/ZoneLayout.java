@@ -37,12 +37,14 @@ public final class ZoneLayout {
             return;
         }
         int home = home(leader, isMovable, writer);
+        Counts topic = topics.computeIfAbsent(topicId, id -> new Counts());
         if (home != ZoneShares.NONE) {
+            topic.atHome[home]++;
+            topic.totalAtHome++;
             bound[home].add(load);
             isAnyAway |= home != zones.of(leader);
             return;
         }
-        Counts topic = topics.computeIfAbsent(topicId, id -> new Counts());
         topic.led[zones.of(leader)]++;
         topic.total++;
         topic.isMovable |= isMovable;
@@ -103,19 +105,23 @@ public final class ZoneLayout {
         return !hasZones() || isBound(partition) ? null : topics.get(partition.topicId());
     }
 
-    /** The partitions of one topic that are not bound to a zone. */
+    /** The partitions of one topic. Those that are bound to a home zone are counted separately. */
     private final class Counts {
         final int[] led = new int[zones.zoneCount()];
+        final int[] atHome = new int[zones.zoneCount()];
         int total;
+        int totalAtHome;
         boolean isMovable;
 
+        /** A topic that is spread as a whole is left alone, because home zones come and go with the producers. */
         boolean isSkewed() {
+            boolean areUnboundSkewed = false;
+            boolean areAllSkewed = false;
             for (int zone = 0; zone < led.length; zone++) {
-                if (skew(zone, led[zone]) > 0) {
-                    return true;
-                }
+                areUnboundSkewed |= skew(zone, led[zone]) > 0;
+                areAllSkewed |= skew(zone, led[zone] + atHome[zone], total + totalAtHome) > 0;
             }
-            return false;
+            return areUnboundSkewed && areAllSkewed;
         }
 
         int gain(int from, int to) {
@@ -124,10 +130,14 @@ public final class ZoneLayout {
             return isTowardShares ? gain : Math.min(0, gain);
         }
 
-        /** By how many partitions {@code count} is outside the zone's share and the tolerance. */
         private int skew(int zone, int count) {
-            int outside = Math.max(count - zones.maximum(zone, total), zones.minimum(zone, total) - count);
-            return Math.max(0, outside - (int) (tolerance * zones.exact(zone, total)));
+            return skew(zone, count, total);
+        }
+
+        /** By how many partitions {@code count} is outside the zone's share and the tolerance. */
+        private int skew(int zone, int count, int outOf) {
+            int outside = Math.max(count - zones.maximum(zone, outOf), zones.minimum(zone, outOf) - count);
+            return Math.max(0, outside - (int) (tolerance * zones.exact(zone, outOf)));
         }
     }
 }

@@ -130,6 +130,16 @@ class ZonePlannerTest {
     }
 
     @Test
+    void aSpreadTopicStaysWhenSomePartitionsGetAHome() {
+        zones("abc");
+        topic(0, new HomeZone("a", false), 0, 0, 0);
+        topic(0, HomeZone.NONE, 1, 1, 1, 2, 2, 2);
+        topic(1, HomeZone.NONE, IntStream.range(0, 90).map(i -> i % 3).toArray());
+
+        assertThat(step(100).moves()).isEmpty();
+    }
+
+    @Test
     void manySmallRequestsAreBalanced() {
         zones("aa");
         topic(0, HomeZone.NONE, 0, 0, 1, 1);
