@@ -118,9 +118,11 @@ async function resend() {
   }
 }
 
-/** From the top of the page by Tab and Enter alone. */
+/** From the top of the page by Tab and Enter alone. The clock is paused, so that the keys arrive before any deferred work, as on a slow machine. */
 async function keyboard() {
   const page = await browser.newPage();
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(Date.now());
   await page.goto(home);
   await page.locator("main h1").waitFor();
   await page.keyboard.press("Tab");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The frame around all screens. Routes stand behind "#", so that no proxy and no server needs to know them.
 import { render } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { DATA_CHANGED, VISITOR_CHANGED, ask, features, setFeatures, setVisitor, visitor } from "./api.js";
 import { CHANGE_DONE } from "./change.js";
 import { html, to } from "./parts.js";
@@ -118,10 +118,11 @@ function Done() {
   return html`<div class="done" role="status">${text && html`<p class="notice good">${text}</p>`}</div>`;
 }
 
+/** Uses layout effects: ordinary effects run after the paint, when the user may already have moved the focus or followed a link. */
 function App() {
   const [route, setRoute] = useState(read(location.hash));
   const [known, setKnown] = useState(visitor);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const again = async () => {
       setVisitor(await ask("login").catch(() => visitor));
       await loadFeatures();
@@ -129,7 +130,7 @@ function App() {
     };
     for (const event of [VISITOR_CHANGED, DATA_CHANGED, "hashchange"]) addEventListener(event, again);
   }, []);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const follow = () => setRoute(read(location.hash));
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
@@ -146,7 +147,7 @@ function App() {
     : (screens.find(({ id }) => id === route.name) ?? screens[0]);
   const listed = screens.filter((screen) => screen.isListed?.() ?? true);
   const isOne = route.item !== undefined && One;
-  useEffect(() => {
+  useLayoutEffect(() => {
     document.title = `${isOne ? `${route.item} · ` : ""}${title} · Freshet`;
     scrollTo(0, 0);
     // Move the focus so that screen readers announce the new screen. They announce the first one anyway.
