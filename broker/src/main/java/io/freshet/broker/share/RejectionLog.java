@@ -23,6 +23,7 @@ final class RejectionLog {
 
     private final LongSupplier nanoTime;
     private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
+    private final LogLimiter fencings = new LogLimiter(Duration.ofSeconds(10));
 
     RejectionLog(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -43,13 +44,15 @@ final class RejectionLog {
     }
 
     private void rejected(Logger log, String message, Object @Nullable [] arguments) {
-        if (!warnings.tryAcquire(nanoTime.getAsLong())) {
+        boolean isFencing = message.contains("leader epoch is smaller");
+        if (!(isFencing ? fencings : warnings).tryAcquire(nanoTime.getAsLong())) {
             return;
         }
-        if (message.contains("leader epoch is smaller")) {
+        if (isFencing) {
             // This is routine after a move. Kafka's own loggers omit INFO by default.
             LOG.info(
-                    "Fenced a former leader of a share partition: {}",
+                    "Fenced a former leader of a share partition ({} similar messages suppressed): {}",
+                    fencings.takeSuppressed(),
                     MessageFormatter.basicArrayFormat(message, arguments));
             return;
         }

@@ -35,6 +35,13 @@ class RejectionLogTest {
     }
 
     @Test
+    void fencingSuppressesNoRejection() {
+        log.error("Request leader epoch is smaller than last recorded");
+        log.error("Topic Data is empty");
+        assertThat(lines).singleElement().asString().endsWith("(0 similar warnings suppressed): Topic Data is empty");
+    }
+
+    @Test
     void whatFailedHereStaysAnError() {
         for (int i = 0; i < 3; i++) {
             log.error("Exception while deleting records in {}", "p", new IllegalStateException("broken"));
