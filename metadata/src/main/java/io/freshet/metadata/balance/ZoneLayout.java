@@ -119,15 +119,23 @@ public final class ZoneLayout {
             boolean areAllSkewed = false;
             for (int zone = 0; zone < led.length; zone++) {
                 areUnboundSkewed |= skew(zone, led[zone]) > 0;
-                areAllSkewed |= skew(zone, led[zone] + atHome[zone], total + totalAtHome) > 0;
+                areAllSkewed |= skewOfAll(zone, 0) > 0;
             }
             return areUnboundSkewed && areAllSkewed;
         }
 
         int gain(int from, int to) {
             int gain = skew(from, led[from]) - skew(from, led[from] - 1) + skew(to, led[to]) - skew(to, led[to] + 1);
+            if (!isSkewed()) {
+                int gainOfAll = skewOfAll(from, 0) - skewOfAll(from, -1) + skewOfAll(to, 0) - skewOfAll(to, 1);
+                return gain > 0 ? gainOfAll : gain;
+            }
             boolean isTowardShares = led[from] > zones.exact(from, total) && led[to] < zones.exact(to, total);
             return isTowardShares ? gain : Math.min(0, gain);
+        }
+
+        private int skewOfAll(int zone, int added) {
+            return skew(zone, led[zone] + atHome[zone] + added, total + totalAtHome);
         }
 
         private int skew(int zone, int count) {

@@ -140,6 +140,19 @@ class ZonePlannerTest {
     }
 
     @Test
+    void aSpreadTopicWithHomesIsNotConcentratedByAnExchange() {
+        zones("abc");
+        topic(0, new HomeZone("a", false), 0, 0, 0);
+        topic(0, HomeZone.NONE, 1, 1, 1, 2, 2, 2);
+        topic(1, HomeZone.NONE, 0, 0, 0);
+        IntStream.range(2, 8).forEach(topic -> topic(topic, HomeZone.NONE, 1 + topic % 2));
+
+        assertThat(step(100).moves())
+                .isNotEmpty()
+                .noneMatch(move -> move.topic().equals("t0"));
+    }
+
+    @Test
     void manySmallRequestsAreBalanced() {
         zones("aa");
         topic(0, HomeZone.NONE, 0, 0, 1, 1);
