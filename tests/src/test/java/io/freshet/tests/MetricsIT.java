@@ -233,9 +233,7 @@ class MetricsIT {
                     continue;
                 }
                 // A single broker has no leaders in other zones to serve.
-                assertThat(prometheus.count(query))
-                        .as(query)
-                        .isGreaterThanOrEqualTo(query.contains("freshet_zone_proxied_bytes_total") ? 0 : 1);
+                prometheus.awaitSeries(query, query.contains("freshet_zone_proxied_bytes_total") ? 0 : 1);
             }
             for (String query : alertQueries()) {
                 prometheus.count(query);
@@ -250,9 +248,7 @@ class MetricsIT {
                                 .contains("`" + metrics.group() + "`");
                         continue;
                     }
-                    assertThat(prometheus.count(metrics.group()))
-                            .as(metrics.group())
-                            .isPositive();
+                    prometheus.awaitSeries(metrics.group(), 1);
                 }
             }
         }

@@ -82,6 +82,11 @@ final class PrometheusProcess implements AutoCloseable {
         return response.path("data").path("result").size();
     }
 
+    /** Waits until the query gives at least that many series. A scrape that times out hides all series until the next one. */
+    void awaitSeries(String query, int minimum) {
+        await(query).pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).until(() -> count(query) >= minimum);
+    }
+
     @Override
     public void close() {
         process.destroy();
