@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.server.NodeServer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,6 +25,9 @@ final class ServerRun {
     private static final Duration LAST_STOP_TIMEOUT = Duration.ofSeconds(30);
     /** An unreachable store delays operations in progress for as long as its requests are retried. Nothing is served meanwhile. */
     private static final Duration STOP_BEFORE_REJOIN_TIMEOUT = Duration.ofMinutes(3);
+    /** The configuration has worked before, so a missing bucket or permission is an outage, as it is for a running broker. */
+    private static final Set<ErrorKind> RETRIED = Set.of(
+            ErrorKind.UNAVAILABLE, ErrorKind.INDETERMINATE, ErrorKind.THROTTLED, ErrorKind.MISSING, ErrorKind.DENIED);
 
     private final CompletableFuture<Integer> requestedExit = new CompletableFuture<>();
     private volatile NodeServer running;
@@ -59,7 +63,7 @@ final class ServerRun {
                 return code;
             }
             LOG.info("Restarting to rejoin the cluster");
-            Optional<NodeServer> back = restart(again);
+            Optional<NodeServer> back = restart(again, requestedExit);
             if (back.isEmpty()) {
                 return 0;
             }
@@ -69,12 +73,12 @@ final class ServerRun {
     }
 
     /** Retries until the store and the quorum are reachable. Returns empty if the process receives a stop signal first. */
-    private Optional<NodeServer> restart(Supplier<NodeServer> again) {
+    static Optional<NodeServer> restart(Supplier<NodeServer> again, CompletableFuture<Integer> requestedExit) {
         while (true) {
             try {
                 return Optional.of(again.get());
             } catch (FreshetException e) {
-                if (e.kind() != ErrorKind.UNAVAILABLE && e.kind() != ErrorKind.INDETERMINATE) {
+                if (!RETRIED.contains(e.kind())) {
                     throw e;
                 }
                 LOG.warn("Restart failed, retrying in {} s: {}", RESTART_PAUSE.toSeconds(), e.getMessage());
