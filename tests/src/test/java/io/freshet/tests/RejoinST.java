@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.nemesis.FaultProxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A fenced broker rejoins while the object store rejects its requests. */
+@Slow.Cluster
+@RunsAlone
+class RejoinST {
+    @TempDir
+    Path directory;
+
+    @Test
+    @LongRun
+    void aFencedBrokerWaitsForAMissingBucket() throws Exception {
+        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
+                FaultProxy proxy = FaultProxy.start(s3.port());
+                Cluster cluster = start(s3, proxy)) {
+            Clients clients = new Clients(cluster.bootstrap());
+            clients.createTopic("orders", 6, Map.of());
+            List<TopicPartition> partitions = DurableWriters.partitionsOf("orders", 6);
+            DurableWriters writers = DurableWriters.start(clients, partitions, 3, 1, Duration.ofMillis(25));
+            writers.awaitProgress();
+
+            int controller = cluster.controller().orElseThrow();
+            int victim = controller % 3 + 1;
+            cluster.pause(victim);
+            awaitLog(cluster, controller, "Fencing broker " + victim);
+            proxy.set(FaultProxy.Fault.BUCKET_GONE);
+            cluster.resume(victim);
+            awaitLog(cluster, victim, "Restart failed, retrying");
+
+            proxy.set(FaultProxy.Fault.NONE);
+            awaitLog(cluster, victim, "Rejoined the cluster");
+            cluster.awaitReady();
+            writers.awaitProgress();
+            writers.finishAndVerify();
+        }
+    }
+
+    private Cluster start(S3Server s3, FaultProxy proxy) throws Exception {
+        String uri = s3.uri("data").replace(":" + s3.port(), ":" + proxy.port());
+        Map<String, String> settings = Map.of("storage.uri", uri);
+        Path nodes = directory.resolve("nodes");
+        return Cluster.start(new Cluster.Plan(FreshetProcess.distribution(), nodes, 3, settings, s3.credentials()));
+    }
+
+    private static void awaitLog(Cluster cluster, int node, String text) {
+        await().atMost(Duration.ofMinutes(4))
+                .untilAsserted(() -> assertThat(cluster.log(node)).contains(text));
+    }
+}
