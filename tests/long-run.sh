@@ -4,7 +4,7 @@
 # A part also fails if a system test is skipped because a program is missing. On Debian, .ci/install installs them all.
 #
 #   system      the system tests that are marked @LongRun
-#   soak        all features at once on a secured cluster for MINUTES (120) minutes, from the last release to a restore
+#   soak        all features at once on a secured cluster for MINUTES (120) minutes, from the previous release to a restore
 #   sources     migrations from the Kafka releases in RELEASES (3.9.1); the part system covers 2.1.1
 #   migrations  SEEDS (200) migrations with steps in random order, from seed FIRST_SEED (1); a tenth of them have three brokers on both sides
 #   ecosystem   Connect, Debezium, Flink, MirrorMaker, Spark and Spring against three brokers

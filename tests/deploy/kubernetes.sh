@@ -3,7 +3,7 @@
 #   kubernetes.sh [STEP]...
 # Without steps, it runs all of these, and then removes the box. With steps, the box stays up until the step `down`.
 #   up dry-run images install load upgrade hello voter scale pods restore autoscale verify secure
-# The steps `install` and `secure` start afresh. `install` uses the chart and the image of the last release,
+# The steps `install` and `secure` start afresh. `install` uses the chart and the image of the previous release,
 # or this build's with FIRST_TAG=current.
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
