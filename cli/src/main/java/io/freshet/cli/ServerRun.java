@@ -96,12 +96,16 @@ final class ServerRun {
         LOG.info("Stopping");
         requestedExit.complete(0);
         NodeServer server = running;
-        if (closeWithin(server, server.closeTimeout())) {
-            LOG.info("Stopped");
-        } else {
+        boolean hasFailed = server.failure().isDone();
+        if (!closeWithin(server, server.closeTimeout())) {
             LOG.warn(
                     "The server did not shut down within {} s; exiting anyway. Acknowledged records are recovered from the WAL",
                     server.closeTimeout().toSeconds());
+        } else if (hasFailed) {
+            LOG.warn("The shutdown is not clean, because the server had failed or was rejoining the cluster."
+                    + " Keep its data: the next start recovers acknowledged records from the WAL");
+        } else {
+            LOG.info("Stopped");
         }
     }
 
