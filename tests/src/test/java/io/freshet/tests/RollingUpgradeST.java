@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows {@code docs/operations/upgrade.md} from the last release on three voters and a broker, while clients write, commit
+ * Follows {@code docs/operations/upgrade.md} from the previous release on three voters and a broker, while clients write, commit
  * transactions and feed a table. Brokers of each version are killed while all others run the other version.
  */
 @Slow.Cluster

@@ -34,7 +34,7 @@ final class Operations implements AutoCloseable {
             journal.disturb("upgrade " + id, () -> {
                 site.cluster().stop(id);
                 site.cluster().install(id, FreshetProcess.distribution());
-                // The last release lacks this key. With the default, the cache would grow throughout the run.
+                // The previous release lacks this key. With the default, the cache would grow throughout the run.
                 Files.writeString(
                         site.cluster().propertiesFile(id), "\ncache.index.bytes=1048576\n", StandardOpenOption.APPEND);
                 site.start(List.of(id));

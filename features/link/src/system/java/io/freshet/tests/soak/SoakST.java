@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs all features at once, from the last release through an upgrade and faults to a restore. Each round has one planned step, and random
+ * Runs all features at once, from the previous release through an upgrade and faults to a restore. Each round has one planned step, and random
  * faults in its remaining time. Minutes: {@code -Dfreshet.soak.minutes} (120); seed: {@code -Dfreshet.seed}.
  */
 @Slow.Link
