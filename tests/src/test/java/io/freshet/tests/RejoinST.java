@@ -11,19 +11,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A fenced broker rejoins while the object store rejects its requests. */
+/** A fenced broker rejoins while its bucket is missing. */
 @Slow.Cluster
 @RunsAlone
+@LongRun
 class RejoinST {
     @TempDir
     Path directory;
 
-    @Test
-    @LongRun
-    void aFencedBrokerWaitsForAMissingBucket() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFencedBrokerWaitsForAMissingBucket(boolean isStoppedMeanwhile) throws Exception {
         try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
                 FaultProxy proxy = FaultProxy.start(s3.port());
                 Cluster cluster = start(s3, proxy)) {
@@ -41,8 +43,17 @@ class RejoinST {
             cluster.resume(victim);
             awaitLog(cluster, victim, "Restart failed, retrying");
 
-            proxy.set(FaultProxy.Fault.NONE);
-            awaitLog(cluster, victim, "Rejoined the cluster");
+            if (isStoppedMeanwhile) {
+                cluster.stop(victim);
+                assertThat(cluster.log(victim))
+                        .contains("The shutdown is not clean")
+                        .doesNotContainPattern("(?m) Stopped$");
+                proxy.set(FaultProxy.Fault.NONE);
+                cluster.start(victim);
+            } else {
+                proxy.set(FaultProxy.Fault.NONE);
+                awaitLog(cluster, victim, "Rejoined the cluster");
+            }
             cluster.awaitReady();
             writers.awaitProgress();
             writers.finishAndVerify();
