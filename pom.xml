@@ -90,6 +90,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Build tools -->
+    <jdk.range>[17,)</jdk.range>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -109,7 +110,8 @@
     <!-- The JUnit tag expression that selects the tier; the profiles below change it. See tests/design/testing.md. -->
     <test.tags>!slow</test.tags>
     <oracle.skip>true</oracle.skip>
-    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
+    <test.jdk.args/>
+    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED ${test.jdk.args}</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -338,7 +340,6 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-requires-automatic,-classfile</arg>
-              <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -390,7 +391,7 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version><message>Freshet builds with JDK 17 or newer.</message></requireJavaVersion>
+                <requireJavaVersion><version>${jdk.range}</version><message>Freshet builds with JDK 17 or newer, and with -Dstrict only with JDK 17.</message></requireJavaVersion>
                 <requireMavenVersion><version>[3.8,)</version><message>Freshet builds with Maven 3.8 or newer.</message></requireMavenVersion>
                 <bannedDependencies>
                   <excludes>
@@ -417,20 +418,32 @@
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>
-        <executions>
-          <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway run in every build; -Dquick leaves them and the format check out of an edit loop. -->
+    <!-- -Dstrict, which CI passes, fails the build on a compiler warning, and on a JDK that would skip the static checks. -->
+    <profile>
+      <id>strict</id>
+      <activation><property><name>strict</name></property></activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <jdk.range>[17,18)</jdk.range>
+      </properties>
+    </profile>
+    <!-- The format check, Error Prone and NullAway depend on the compiler's internals, so they run only on JDK 17. -Dquick skips them. -->
     <profile>
       <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
+      <activation><jdk>17</jdk><property><name>!quick</name></property></activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -448,6 +461,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Tests access memory as the server does with the options of bin/freshet-env.sh. -->
+    <profile>
+      <id>native-access</id>
+      <activation><jdk>[24,)</jdk></activation>
+      <properties><test.jdk.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdk.args></properties>
     </profile>
     <!-- Adds the slow tier: the remaining system tests, random simulation seeds and a sample of Kafka's tests. -->
     <profile>
@@ -502,7 +521,6 @@
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>

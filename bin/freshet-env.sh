@@ -51,6 +51,10 @@ freshet_home() {
   if [ ! -f "$archive" ] || [ ! -d "$FRESHET_DIST/lib" ] || freshet_stale "$root" "$archive" "$root/tests"; then
     freshet_build "$root"
   fi
+  # `freshet query` and the benchmarks download libraries with Maven, which only the wrapper may have installed.
+  for bin in "${MAVEN_USER_HOME:-${HOME:-}/.m2}"/wrapper/apache-maven-*/bin; do
+    [ ! -d "$bin" ] || PATH=$PATH:$bin
+  done
 }
 
 # Succeeds if a source file below $1 is newer than the file $2. The directory $3, if given, is ignored.
@@ -58,18 +62,21 @@ freshet_stale() {
   [ -n "$(find "$1" \( -path '*/target' -o -path "${3:-}" \) -prune -o \( -path '*/src/main/*' -o -path '*/src/harness/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
 }
 
+# Runs Maven in the source tree $1 with the arguments $2..., through the wrapper if Maven is not installed.
+freshet_maven() (
+  cd "$1"
+  if command -v mvn >/dev/null 2>&1; then mvn "${@:2}"; else ./mvnw "${@:2}"; fi
+)
+
 freshet_build() {
-  if ! command -v mvn >/dev/null 2>&1; then
-    echo "freshet: this is a source tree and Maven is not installed; install Maven 3.8 or newer, or use a packaged release" >&2
-    exit 1
-  fi
   local log="$1/bin/target/build.log"
   mkdir -p "$1/bin/target"
   # Maven keeps the copy of a removed resource, and an outdated service entry breaks ServiceLoader.
   rm -rf "$1"/*/target/classes/META-INF/services
   echo "Building the distribution (first use, or the sources have changed); this takes a minute or two." >&2
-  if ! (cd "$1" && mvn -B -Dquick -Dmaven.test.skip=true -Dstyle.color=never -pl bin -am package 2>&1 | tee "$log" \
-      | grep --line-buffered -E '^\[INFO\] (Building Freshet|BUILD)|^\[ERROR\]' | sed -u 's/^\[INFO\] /  /' >&2; \
+  if ! (freshet_maven "$1" -B -Dquick -Dmaven.test.skip=true -Dstyle.color=never -pl bin -am package 2>&1 | tee "$log" |
+      grep --line-buffered -E '^\[INFO\] (Building Freshet|BUILD)|^\[ERROR\]|^mvnw:' |
+      while IFS= read -r line; do echo "  ${line#\[INFO\] }" >&2; done
       exit "${PIPESTATUS[0]}"); then
     echo "freshet: the build failed; the full output is in $log" >&2
     exit 1
@@ -98,6 +105,16 @@ freshet_java_version() {
     found=$("$JAVA" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)
   fi
   echo "$found"
+}
+
+# Sets the JDK's versions JAVA_BUILD (17.0.15+6) and JAVA_RELEASE (17), and JDK_OPTS, which allow native libraries and Unsafe.
+freshet_jdk_opts() {
+  JAVA_BUILD=$(freshet_java_version)
+  JAVA_RELEASE=${JAVA_BUILD%%[.+-]*}
+  JDK_OPTS=
+  if [ "$JAVA_RELEASE" -ge 24 ] 2>/dev/null; then
+    JDK_OPTS='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+  fi
 }
 
 # Sets LOG_OPTS, the JVM's logging options: KAFKA_LOG4J_OPTS if set, otherwise the configuration file $1.
@@ -130,6 +147,15 @@ freshet_env_opts() {
   fi
 }
 
+# Prints the arguments of all running Freshet JVMs, separated by spaces. A container may have no ps, and macOS has no /proc.
+freshet_running_arguments() {
+  if [ -r /proc/self/cmdline ]; then
+    cat /dev/null $(grep -lszxF io.freshet.cli.Freshet /proc/[0-9]*/cmdline) | tr '\0' ' '
+  else
+    ps -A -ww -o args= | grep ' io\.freshet\.cli\.Freshet ' | tr '\n' ' '
+  fi 2>/dev/null || true
+}
+
 # Sets TOOL_OPTS to the JVM options $@, without those that a tool must not share with a running server: agents, ports, log files and
 # the initial heap. A command that runs in the server's container inherits all its variables.
 freshet_tool_opts() {
@@ -139,8 +165,8 @@ freshet_tool_opts() {
     case $option in
       -javaagent:* | -agentlib:* | -agentpath:* | -Xrunjdwp:* | -Dcom.sun.management.*port=* | -Dcom.sun.management.config.file=* | \
         -Xlog:gc* | -Xlog:*file=* | -Xloggc:* | -XX:StartFlightRecording* | -Xm[sn]* | -XX:InitialRAMPercentage=*)
-        [ "$servers" != unknown ] || servers=$(grep -lszxF io.freshet.cli.Freshet /proc/[0-9]*/cmdline || true)
-        if [ -n "$servers" ] && grep -qszxF -e "$option" $servers; then continue; fi ;;
+        [ "$servers" != unknown ] || servers=$(freshet_running_arguments)
+        [[ $servers != *" $option "* ]] || continue ;;
     esac
     TOOL_OPTS+=("$option")
   done
@@ -181,7 +207,7 @@ freshet_node() {
 }
 
 # Sets SERVER_JVM, the server's JVM options. KAFKA_HEAP_OPTS and KAFKA_OPTS work as in Kafka. Also sets FIXED_JVM, the options
-# that no variable changes, and the JDK's versions JAVA_BUILD (17.0.15+6) and JAVA_RELEASE (17).
+# that no variable changes, and the variables of freshet_jdk_opts.
 # G1NewSizePercent: with a pause goal of 20 ms, G1 would shrink the young generation to 5% of the heap and collect many times
 # per second. Few objects survive an append, so fewer and larger collections cost less.
 freshet_server_jvm() {
@@ -191,11 +217,8 @@ freshet_server_jvm() {
     -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true
     --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED
     -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=0)
-  JAVA_BUILD=$(freshet_java_version)
-  JAVA_RELEASE=${JAVA_BUILD%%[.+-]*}
-  if [ "$JAVA_RELEASE" -ge 24 ] 2>/dev/null; then
-    FIXED_JVM+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-  fi
+  freshet_jdk_opts
+  FIXED_JVM+=($JDK_OPTS)
   SERVER_JVM=(${NODE_MEMORY_OPTS:-${KAFKA_HEAP_OPTS:--Xms512m -Xmx1g -XX:MaxDirectMemorySize=3g}}
     "${FIXED_JVM[@]}" -Dkafka.logs.dir="${LOG_DIR:-$FRESHET_DIST/logs}")
   # A peer that restarts may have a new address. The security property networkaddress.cache.ttl takes precedence.
@@ -214,16 +237,21 @@ freshet_server_jvm() {
 # replaced by a pipe that supplies the text in UTF-8. This applies only to the values of options such as --command-config.
 freshet_plain_files() {
   PLAIN_ARGUMENTS=()
-  local argument option='' mark fd
+  local argument option='' convert fd=20
   for argument in "$@"; do
     case $option in
       --*file* | --*config*)
         if [ -f "$argument" ]; then
-          mark=$(head -c 3 "$argument" | od -An -tx1)
-          case $mark in
-            ' ef bb bf') exec {fd}< <(tail -c +4 "$argument"); argument=/dev/fd/$fd ;;
-            ' ff fe'* | ' fe ff'*) exec {fd}< <(iconv -f UTF-16 -t UTF-8 "$argument"); argument=/dev/fd/$fd ;;
+          case $(head -c 3 "$argument" | od -An -tx1 | tr -d '[:space:]') in
+            efbbbf) convert='tail -c +4' ;;
+            fffe* | feff*) convert='iconv -f UTF-16 -t UTF-8' ;;
+            *) convert= ;;
           esac
+          if [ -n "$convert" ]; then
+            while [ -e /dev/fd/$fd ]; do fd=$((fd + 1)); done # Bash 3.2 cannot allocate a descriptor
+            eval "exec $fd< <($convert \"\$argument\")"
+            argument=/dev/fd/$fd
+          fi
         fi ;;
     esac
     PLAIN_ARGUMENTS+=("$argument")

@@ -7,8 +7,15 @@ stopped=0
 for pid in $pids; do
   if [ -n "$node" ]; then
     id=${node#--node-id=}
-    file=$(tr '\0' '\n' <"/proc/$pid/cmdline" | sed -nE '/^io\.freshet\.(broker\.)?cli\.Freshet$/,$p' | grep -E '\.properties$' | head -n 1 || true)
-    (cd "/proc/$pid/cwd" && grep -qaE "^[[:space:]]*node\.id[[:space:]]*[=:][[:space:]]*$id[[:space:]]*$" "$file") 2>/dev/null || continue
+    if [ -r "/proc/$pid/cmdline" ]; then
+      arguments=$(tr '\0' '\n' <"/proc/$pid/cmdline" || true)
+      directory=/proc/$pid/cwd
+    else # ps does not delimit arguments, so the path of the file must not contain spaces
+      arguments=$(ps -ww -o args= -p "$pid" | tr ' ' '\n' || true)
+      directory=$(lsof -a -p "$pid" -d cwd -Fn 2>/dev/null | sed -n 's/^n//p' || true)
+    fi
+    file=$(echo "$arguments" | sed -nE '/^io\.freshet\.(broker\.)?cli\.Freshet$/,$p' | grep -E '\.properties$' | head -n 1 || true)
+    (cd "${directory:-/}" && grep -qaE "^[[:space:]]*node\.id[[:space:]]*[=:][[:space:]]*$id[[:space:]]*$" "$file") 2>/dev/null || continue
   fi
   kill -TERM "$pid"
   stopped=$((stopped + 1))

@@ -22,6 +22,7 @@
 
   <properties>
     <jvm.options/>
+    <strict>false</strict>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -32,7 +33,8 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <compilerArgs><arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg><arg>-Werror</arg></compilerArgs>
+          <failOnWarning>${strict}</failOnWarning>
+          <compilerArgs><arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg></compilerArgs>
         </configuration>
       </plugin>
       <plugin>

@@ -30,6 +30,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- JMH generates code that our checks are not made for. -->
+          <failOnWarning>false</failOnWarning>
           <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
           <annotationProcessorPaths combine.self="override">
             <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>

@@ -29,6 +29,7 @@ class ScriptsTest {
 
     @BeforeEach
     void layOut() throws IOException {
+        home = home.toRealPath(); // the scripts resolve symbolic links, such as /var on macOS
         Files.createDirectories(home.resolve("lib/tools"));
         Path bin = Files.createDirectories(home.resolve("bin"));
         try (Stream<Path> scripts = Files.list(Path.of("..", "bin"))) {
@@ -81,6 +82,16 @@ class ScriptsTest {
                 .contains("-Dcom.sun.management.jmxremote.port=9999", "-Dcom.sun.management.jmxremote.rmi.port=9999")
                 .anyMatch(word -> word.startsWith("/plug-ins/*:" + home.resolve("lib")))
                 .endsWith("an-argument");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"freshet", "kafka-topics.sh", "kafka-storage.sh"})
+    void newerJdksAllowNativeLibrariesAndUnsafe(String script) throws Exception {
+        String[] options = {"--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"};
+        assertThat(run(Map.of(), script)).contains("-cp").doesNotContain(options);
+
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        assertThat(run(Map.of(), script)).contains(options);
     }
 
     @Test

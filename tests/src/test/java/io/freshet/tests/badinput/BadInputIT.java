@@ -427,7 +427,7 @@ class BadInputIT {
     }
 
     private static int openFiles() {
-        return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
+        return Objects.requireNonNull(new File("/dev/fd").list()).length;
     }
 
     /** Sends one record at a time. Each must be fully acknowledged within a small fraction of the client's timeout. */
