@@ -19,4 +19,4 @@ fi
 [ -n "${KEEP:-}" ] && [ -f "$work/filled" ] || rm -rf "$work"
 path="$root/tests/target/classes:$root/tests/target/test-classes:$(cat "$root/tests/target/s3wal.cp")"
 exec "$JAVA" -Xmx1g -XX:MaxDirectMemorySize=1g -cp "$path" -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
-  io.freshet.tests.bench.ColdReadBench "$FRESHET_DIST" "$path" "$work" "${MIB:-1024}" "${PARTITIONS:-4}" "${ROUNDS:-3}" "${PARTS:-replay,first}"
+  io.freshet.tests.bench.ColdReadBench "$FRESHET_DIST" "$work" "${MIB:-1024}" "${PARTITIONS:-4}" "${ROUNDS:-3}" "${PARTS:-replay,first}"

@@ -20,5 +20,5 @@ fi
 rm -rf "$work"
 path="$root/tests/target/classes:$root/tests/target/test-classes:$(cat "$root/tests/target/s3wal.cp")"
 exec "$JAVA" -Xmx1g -cp "$path" -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
-  io.freshet.tests.bench.S3WalBench "$FRESHET_DIST" "$path" "$work" "${STORES:-direct,latency}" \
+  io.freshet.tests.bench.S3WalBench "$FRESHET_DIST" "$work" "${STORES:-direct,latency}" \
   "${LOADS:-1,idle,12.5,10,100,trickle,outage}" "${SECONDS_EACH:-20}" "${IDLE_SECONDS:-60}" "${LINGER_MS:-5}" "${OVERRIDES:-}"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ class AllVotersLostST {
     @Test
     void everythingAcknowledgedComesBack() throws Exception {
         Certificates certificates = new Certificates(temp.resolve("keys"));
-        try (S3Server s3 = S3Server.start(temp.resolve("s3"), BUCKET);
+        try (Store s3 = Store.start(temp.resolve("s3"), BUCKET);
                 Cluster cluster = Cluster.start(
                         FreshetProcess.distribution(),
                         temp.resolve("nodes"),
@@ -124,10 +125,10 @@ class AllVotersLostST {
         }
     }
 
-    private Map<String, String> settings(S3Server s3, Certificates certificates) throws Exception {
+    private Map<String, String> settings(Store s3, Certificates certificates) throws Exception {
         String node = PLAIN + " username=\"node\" password=\"node-secret\" user_node=\"node-secret\";";
         Map<String, String> values = new HashMap<>();
-        values.put("storage.uri", s3.uri(BUCKET));
+        values.put("storage.uri", s3.uri());
         values.put("storage.upload.interval.ms", "1500"); // uploads and WAL trims are in flight at any time
         values.put("table.writer.process", "false"); // saves the start of another JVM
         values.put("broker.session.timeout.ms", "10000");
@@ -262,7 +263,7 @@ class AllVotersLostST {
     }
 
     /** @param otherDirectory if not empty, the name of a directory that replaces the node's own */
-    private Command restore(Cluster cluster, S3Server s3, int id, String otherDirectory) throws Exception {
+    private Command restore(Cluster cluster, Store s3, int id, String otherDirectory) throws Exception {
         Path config = cluster.propertiesFile(id);
         if (!otherDirectory.isEmpty()) {
             String moved = Files.readString(config)
@@ -274,7 +275,7 @@ class AllVotersLostST {
         return Command.run(120, s3.credentials(), "freshet", "storage", "restore", "--config", config.toString());
     }
 
-    private void awaitRows(Cluster cluster, S3Server s3, Map<String, String> user, int rows) throws Exception {
+    private void awaitRows(Cluster cluster, Store s3, Map<String, String> user, int rows) throws Exception {
         Path client = Files.write(
                 temp.resolve("client.properties"),
                 user.entrySet().stream().map(Object::toString).toList());

@@ -11,6 +11,7 @@ import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.checker.Operation;
 import io.freshet.tests.checker.Step;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Verdicts;
 import io.freshet.tests.workload.Workload;
@@ -69,7 +70,7 @@ class BackupST {
                 "offsets.topic.num.partitions", "3",
                 "transaction.state.log.num.partitions", "3",
                 "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "backup");
+        try (Store s3 = Store.start(directory.resolve("s3"), "backup");
                 Cluster cluster = Cluster.start(
                         FreshetProcess.distribution(), directory.resolve("nodes"), 3, settings, Map.of())) {
             Path history = directory.resolve("history.jsonl");
@@ -103,7 +104,7 @@ class BackupST {
     }
 
     /** Each process is killed at a random time after it has begun its first round, or when that round has ended. */
-    private void backUpWithKills(S3Server s3, Path bucket) throws Exception {
+    private void backUpWithKills(Store s3, Path bucket) throws Exception {
         Random random = new Random(seed);
         Path log = directory.resolve("backup.log");
         Set<Path> seen = new HashSet<>();
@@ -167,7 +168,7 @@ class BackupST {
     }
 
     /** Restores all nodes at the same time, and returns the report. */
-    private JsonNode restore(Cluster cluster, S3Server s3) throws Exception {
+    private JsonNode restore(Cluster cluster, Store s3) throws Exception {
         Map<Path, Process> restores = new HashMap<>();
         Set<JsonNode> reports = new HashSet<>();
         try {
@@ -197,7 +198,7 @@ class BackupST {
         return reports.iterator().next();
     }
 
-    private Process start(S3Server s3, Path log, String arguments) throws IOException {
+    private Process start(Store s3, Path log, String arguments) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(FreshetProcess.distribution().resolve("bin/freshet").toString(), "storage"));
         command.addAll(List.of(arguments.split(" ", -1)));

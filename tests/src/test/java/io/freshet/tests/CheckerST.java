@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.objectstore.testing.CloudServer;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Disruption;
-import io.freshet.tests.nemesis.FaultProxy;
 import io.freshet.tests.nemesis.Nemesis;
 import io.freshet.tests.nemesis.Verdicts;
 import io.freshet.tests.workload.Workload;
@@ -76,30 +76,36 @@ class CheckerST {
     @ValueSource(strings = {"gs", "abfss"})
     @LongRun
     void clientsSeeNoAnomalyOnOtherClouds(String scheme) throws Exception {
-        try (CloudServer store = CloudServer.start(scheme)) {
-            check("s3", 3, kinds(), new Store(store.uri("checked"), store.port(), store.credentials()));
+        try (CloudServer server = CloudServer.start(scheme);
+                Store store = Store.inFrontOf(server.port())) {
+            String uri = server.uri("checked").replace(":" + server.port(), ":" + store.port());
+            check("s3", 3, kinds(), store, uri, server.credentials());
         }
     }
-
-    private record Store(String uri, int port, Map<String, String> credentials) {}
 
     private void check(String lane, int brokers, Set<Disruption.Kind> kinds) throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET)) {
-            check(lane, brokers, kinds, new Store(s3.uri(BUCKET), s3.port(), s3.credentials()));
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET)) {
+            check(lane, brokers, kinds, s3, s3.uri(), s3.credentials());
         }
     }
 
-    private void check(String lane, int brokers, Set<Disruption.Kind> kinds, Store store) throws Exception {
-        System.out.println(lane + " lane, " + brokers + " brokers, " + store.uri + ", seed " + seed);
+    private void check(
+            String lane,
+            int brokers,
+            Set<Disruption.Kind> kinds,
+            Store store,
+            String uri,
+            Map<String, String> credentials)
+            throws Exception {
+        System.out.println(lane + " lane, " + brokers + " brokers, " + uri + ", seed " + seed);
         Path history = directory.resolve("history.jsonl");
-        try (FaultProxy proxy = FaultProxy.start(store.port);
-                Cluster cluster = Cluster.start(
+        try (Cluster cluster = Cluster.start(
                         FreshetProcess.distribution(),
                         directory.resolve("fleet"),
                         brokers,
                         Map.of(
                                 "storage.uri",
-                                store.uri.replace(":" + store.port, ":" + proxy.port()),
+                                uri,
                                 "wal.lanes",
                                 lane,
                                 "wal.lane",
@@ -108,7 +114,7 @@ class CheckerST {
                                 "2000",
                                 "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                 "1000"),
-                        store.credentials);
+                        credentials);
                 Workload workload = Workload.start(
                         new Workload.Options(
                                 cluster.bootstrap(),
@@ -124,7 +130,7 @@ class CheckerST {
                                 seed,
                                 List.of()),
                         history)) {
-            Nemesis nemesis = new Nemesis(cluster, proxy, workload.availability(), seed, kinds, System.out);
+            Nemesis nemesis = new Nemesis(cluster, store, workload.availability(), seed, kinds, System.out);
             List<String> problems = new ArrayList<>(nemesis.run(Duration.ofSeconds(seconds)));
             problems.addAll(workload.finish(Duration.ofSeconds(60)));
             Checker.Verdict verdict = HistoryReader.check(history);

@@ -259,7 +259,7 @@ class ClusterFailoverST {
         writers.awaitProgress();
         try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
             probe.acknowledgements().awaitAll(all);
-            cluster.s3().interrupt();
+            cluster.s3().stop();
             long goneNanos = System.nanoTime();
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             long atFirst = probe.acknowledged();

@@ -7,7 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.command.local.LocalZones;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
-import io.freshet.tests.nemesis.FaultProxy;
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,8 +58,8 @@ class ClusterHealthIT {
 
     @Test
     void aBrokerThatAloneCannotReachTheStoreReleasesItsPartitionsAndReturns() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-                FaultProxy proxy = FaultProxy.start(s3.port())) {
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
+                Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings = settings(Map.of(
                     "storage.isolation.timeout.ms",
@@ -73,7 +74,7 @@ class ClusterHealthIT {
                     settings,
                     Map.of(),
                     LocalZones.NONE,
-                    node -> Map.of("storage.uri", node.id() == 3 ? proxied : s3.uri(BUCKET)))) {
+                    node -> Map.of("storage.uri", node.id() == 3 ? proxied : s3.uri()))) {
                 cluster.createTopic("orders", 2, 3);
                 DurableWriters writers = DurableWriters.start(
                         new Clients(cluster.bootstrap()), DurableWriters.partitionsOf("orders", 2), 2, 34);
@@ -81,7 +82,7 @@ class ClusterHealthIT {
                 BrokerServer isolated = cluster.server(3);
                 assertThat(get(isolated, "/api/cluster")).doesNotContain("cannot fail over");
 
-                proxy.set(FaultProxy.Fault.HANGS);
+                proxy.inject(Fault.HANGS);
 
                 await().atMost(TIMEOUT).until(() -> get(isolated, "/readyz").contains("released its partitions"));
                 await().atMost(TIMEOUT).until(() -> isolated.image().cluster().broker(3) == null);
@@ -91,7 +92,7 @@ class ClusterHealthIT {
                 assertThat(get(isolated, "/livez")).isEqualTo("ok\n");
                 assertThat(isolated.failure()).as("its voter keeps running").isNotDone();
 
-                proxy.set(FaultProxy.Fault.NONE);
+                proxy.heal();
 
                 assertThat(isolated.failure()).succeedsWithin(TIMEOUT);
                 assertThat(isolated.mayRejoin()).isTrue();
@@ -111,10 +112,10 @@ class ClusterHealthIT {
 
     @Test
     void aBrokerThatAloneCannotReachTwoExpressStoresReleasesItsPartitions() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-                FaultProxy proxy = FaultProxy.start(s3.port())) {
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
+                Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
-            String direct = s3.uri(BUCKET);
+            String direct = s3.uri();
             Map<String, String> settings = settings(Map.of("storage.isolation.timeout.ms", "2000"));
             try (BrokersInOneProcess cluster = new BrokersInOneProcess(
                     directory.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
@@ -132,7 +133,7 @@ class ClusterHealthIT {
                         new Clients(cluster.bootstrap()), DurableWriters.partitionsOf("orders", 2), 2, 34);
                 writers.awaitProgress();
 
-                proxy.set(FaultProxy.Fault.HANGS);
+                proxy.inject(Fault.HANGS);
 
                 await().atMost(TIMEOUT)
                         .until(() -> get(cluster.server(3), "/readyz").contains("released its partitions"));
@@ -150,8 +151,8 @@ class ClusterHealthIT {
 
     @Test
     void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-                FaultProxy proxy = FaultProxy.start(s3.port())) {
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
+                Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings =
                     settings(Map.of("storage.isolation.timeout.ms", "1000", "controlled.shutdown.timeout.ms", "1000"));
@@ -171,7 +172,7 @@ class ClusterHealthIT {
                 assertThat(producer.send(new ProducerRecord<>("orders", "before")))
                         .succeedsWithin(TIMEOUT);
 
-                proxy.set(FaultProxy.Fault.HANGS);
+                proxy.inject(Fault.HANGS);
                 Future<RecordMetadata> waiting = producer.send(new ProducerRecord<>("orders", "during"));
 
                 // Longer than the two rounds of probes after which an isolated broker leaves.
@@ -186,7 +187,7 @@ class ClusterHealthIT {
                 cluster.stop(3);
                 assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(NodeServer.CLOSE_TIMEOUT);
 
-                proxy.set(FaultProxy.Fault.NONE);
+                proxy.heal();
                 assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).offset())
                         .isEqualTo(1);
             }
@@ -215,10 +216,10 @@ class ClusterHealthIT {
     }
 
     /** Sets the credentials, and returns the URI of the bucket behind the proxy. */
-    private static String useThrough(S3Server s3, FaultProxy proxy) {
+    private static String useThrough(Store s3, Store proxy) {
         System.setProperty("aws.accessKeyId", s3.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", s3.credentials().get("AWS_SECRET_ACCESS_KEY"));
-        return s3.uri(BUCKET).replace(":" + s3.port(), ":" + proxy.port());
+        return proxy.uri();
     }
 
     private static Map<String, String> settings(Map<String, String> own) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,12 +31,12 @@ final class ClusterOnS3 implements AutoCloseable {
     private static final Pattern REVOKED =
             Pattern.compile("Fencing broker \\d+, epoch \\d+: .* its session is revoked");
 
-    private final S3Server s3;
+    private final Store s3;
     private final Cluster cluster;
     private final Clients clients;
     private final Admin admin;
 
-    private ClusterOnS3(S3Server s3, Cluster cluster) {
+    private ClusterOnS3(Store s3, Cluster cluster) {
         this.s3 = s3;
         this.cluster = cluster;
         this.clients = new Clients(cluster.bootstrap());
@@ -60,10 +61,10 @@ final class ClusterOnS3 implements AutoCloseable {
             String storeHost,
             UnaryOperator<Cluster.Plan> placed)
             throws Exception {
-        S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET, storeHost);
+        Store s3 = Store.start(directory.resolve("s3"), BUCKET, storeHost);
         try {
             Map<String, String> all = new HashMap<>();
-            all.put("storage.uri", s3.uri(BUCKET));
+            all.put("storage.uri", s3.uri());
             all.put("balance.enabled", "false"); // partitions stay where the test has put them
             all.putAll(settings);
             long beginNanos = System.nanoTime();
@@ -81,7 +82,7 @@ final class ClusterOnS3 implements AutoCloseable {
         return (System.nanoTime() - beginNanos) / 1_000_000;
     }
 
-    S3Server s3() {
+    Store s3() {
         return s3;
     }
 

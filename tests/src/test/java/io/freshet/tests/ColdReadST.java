@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ class ColdReadST {
 
     @Test
     void fromS3() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "cold")) {
+        try (Store s3 = Store.start(directory.resolve("s3"), "cold")) {
             writeRestartAndRead("s3", directory.resolve("s3"), s3.credentials(), "--bucket", s3.uri("cold"));
         }
     }

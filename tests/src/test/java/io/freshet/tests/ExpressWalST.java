@@ -4,9 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.bench.StoreProcess;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.WalStoreGroup;
 import io.freshet.tests.workload.Workload;
@@ -46,7 +46,7 @@ class ExpressWalST {
                 Workload workload = start(cluster)) {
             awaitCommit(workload);
 
-            stores.get(0).kill();
+            stores.get(0).stop();
             awaitWrites(workload);
             cluster.kill(otherThanController(cluster));
             awaitWrites(workload);
@@ -65,8 +65,8 @@ class ExpressWalST {
                 Workload workload = start(cluster)) {
             awaitCommit(workload);
 
-            stores.get(0).kill();
-            stores.get(1).kill();
+            stores.get(0).stop();
+            stores.get(1).stop();
             long killedNanos = System.nanoTime();
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(metrics(cluster, 1))
@@ -127,7 +127,7 @@ class ExpressWalST {
                                 assertThat(metrics(cluster, id)).contains("freshet_wal_express_stores_available 3"));
                 awaitWrites(workload);
             }
-            all.get(1).kill();
+            all.get(1).stop();
             cluster.kill(otherThanController(cluster));
             awaitWrites(workload);
 
@@ -151,7 +151,7 @@ class ExpressWalST {
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-        Map<String, String> environment = new HashMap<>(StoreProcess.credentials());
+        Map<String, String> environment = new HashMap<>(Store.CREDENTIALS);
         environment.put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1");
         return Cluster.start(
                 FreshetProcess.distribution(), directory.resolve("cluster"), brokers, settings, environment);

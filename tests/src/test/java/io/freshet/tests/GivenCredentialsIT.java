@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.objectstore.testing.Azurite;
 import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,7 +27,7 @@ class GivenCredentialsIT {
 
     @Test
     void filesAreWrittenReadListedAndDeletedWithThem() throws Exception {
-        try (S3Server server = S3Server.start(directory, "lake");
+        try (Store server = Store.start(directory, "lake");
                 ClientFiles files = new ClientFiles()) {
             Map<String, String> fromCatalog = new HashMap<>(Map.of(
                     "s3.endpoint",

@@ -4,8 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
-import io.freshet.tests.nemesis.FaultProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +27,8 @@ class RejoinST {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFencedBrokerWaitsForAMissingBucket(boolean isStoppedMeanwhile) throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
-                FaultProxy proxy = FaultProxy.start(s3.port());
-                Cluster cluster = start(s3, proxy)) {
+        try (Store s3 = Store.start(directory.resolve("s3"), "data");
+                Cluster cluster = start(s3)) {
             Clients clients = new Clients(cluster.bootstrap());
             clients.createTopic("orders", 6, Map.of());
             List<TopicPartition> partitions = DurableWriters.partitionsOf("orders", 6);
@@ -39,7 +39,7 @@ class RejoinST {
             int victim = controller % 3 + 1;
             cluster.pause(victim);
             awaitLog(cluster, controller, "Fencing broker " + victim);
-            proxy.set(FaultProxy.Fault.BUCKET_GONE);
+            s3.inject(Fault.BUCKET_GONE);
             cluster.resume(victim);
             awaitLog(cluster, victim, "Restart failed, retrying");
 
@@ -48,10 +48,10 @@ class RejoinST {
                 assertThat(cluster.log(victim))
                         .contains("The shutdown is not clean")
                         .doesNotContainPattern("(?m) Stopped$");
-                proxy.set(FaultProxy.Fault.NONE);
+                s3.heal();
                 cluster.start(victim);
             } else {
-                proxy.set(FaultProxy.Fault.NONE);
+                s3.heal();
                 awaitLog(cluster, victim, "Rejoined the cluster");
             }
             cluster.awaitReady();
@@ -60,8 +60,8 @@ class RejoinST {
         }
     }
 
-    private Cluster start(S3Server s3, FaultProxy proxy) throws Exception {
-        String uri = s3.uri("data").replace(":" + s3.port(), ":" + proxy.port());
+    private Cluster start(Store s3) throws Exception {
+        String uri = s3.uri("data");
         Map<String, String> settings = Map.of("storage.uri", uri);
         Path nodes = directory.resolve("nodes");
         return Cluster.start(new Cluster.Plan(FreshetProcess.distribution(), nodes, 3, settings, s3.credentials()));

@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -61,7 +62,7 @@ class SharedReplayST {
 
     @Test
     void fromS3WithRoomForAll() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "replay")) {
+        try (Store s3 = Store.start(directory.resolve("s3"), "replay")) {
             long room = Math.max(128, mib * 3);
             try (FreshetProcess server = start(
                     s3.credentials(),

@@ -4,7 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.nemesis.FaultProxy;
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,8 +53,7 @@ class SmallHeapST {
         int httpPort = FreshetProcess.freePort();
         Map<String, String> environment = new HashMap<>();
         environment.put("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=512m");
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-                FaultProxy proxy = FaultProxy.start(s3.port())) {
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET)) {
             environment.putAll(s3.credentials());
             try (FreshetProcess server = FreshetProcess.start(
                     directory.resolve("data"),
@@ -61,16 +61,15 @@ class SmallHeapST {
                     "--wal",
                     lane,
                     "--bucket",
-                    "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + proxy.port()
-                            + "&region=us-east-1&pathStyle=true",
+                    s3.uri(),
                     "--override=http.listener=127.0.0.1:" + httpPort)) {
-                run(server, proxy, httpPort);
+                run(server, s3, httpPort);
                 assertThat(server.stop()).isZero();
             }
         }
     }
 
-    private void run(FreshetProcess server, FaultProxy proxy, int httpPort) throws Exception {
+    private void run(FreshetProcess server, Store s3, int httpPort) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("small", PARTITIONS, Map.of());
         clients.createTopic("bulk", PARTITIONS, Map.of());
@@ -81,7 +80,7 @@ class SmallHeapST {
             bulks.add(new Bulk(clients, i, seed));
         }
         writers.awaitProgress();
-        proxy.set(FaultProxy.Fault.HANGS);
+        s3.inject(Fault.HANGS);
         await("writes come to a halt")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> bulks.stream().allMatch(bulk -> bulk.rejected.get() > 10));
@@ -96,7 +95,7 @@ class SmallHeapST {
         assertThat(metric(metrics, "freshet_storage_tail_bytes"))
                 .isLessThanOrEqualTo(metric(metrics, "freshet_storage_tail_limit_bytes") * 1.1);
         assertThat(metric(metrics, "freshet_storage_tail_limit_bytes")).isLessThan(200 << 20);
-        proxy.set(FaultProxy.Fault.NONE);
+        s3.heal();
         writers.awaitProgress();
         for (Bulk bulk : bulks) {
             bulk.finish();

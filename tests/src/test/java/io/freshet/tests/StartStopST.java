@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -136,7 +137,7 @@ class StartStopST {
 
     @Test
     void anObjectStoreThatCannotBeUsedIsExplained() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "here")) {
+        try (Store s3 = Store.start(directory.resolve("s3"), "here")) {
             assertRejected(
                     up(s3.credentials(), data(), "--bucket", s3.uri("elsewhere")),
                     "s3://elsewhere",

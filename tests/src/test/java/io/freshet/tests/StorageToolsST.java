@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ class StorageToolsST {
 
     @Test
     void topicsComeBackFromS3() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "tools")) {
+        try (Store s3 = Store.start(directory.resolve("s3"), "tools")) {
             loseTheQuorumAndRebuild(s3.credentials(), s3.uri("tools"));
         }
     }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
-import io.freshet.tests.nemesis.FaultProxy;
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -32,13 +33,11 @@ class StoreFaultIT {
     @TempDir
     Path directory;
 
-    private S3Server s3;
-    private FaultProxy proxy;
+    private Store s3;
 
     @BeforeEach
     void startStore() throws Exception {
-        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-        proxy = FaultProxy.start(s3.port());
+        s3 = Store.start(directory.resolve("s3"), BUCKET);
         System.setProperty("aws.accessKeyId", s3.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", s3.credentials().get("AWS_SECRET_ACCESS_KEY"));
     }
@@ -47,7 +46,6 @@ class StoreFaultIT {
     void stopStore() throws Exception {
         System.clearProperty("aws.accessKeyId");
         System.clearProperty("aws.secretAccessKey");
-        proxy.close();
         s3.close();
     }
 
@@ -65,13 +63,7 @@ class StoreFaultIT {
     }
 
     private void assertEveryFaultOnlyDelays(String lane) throws Exception {
-        Map<String, String> settings = Map.of(
-                "storage.uri",
-                "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + proxy.port() + "&region=us-east-1&pathStyle=true",
-                "wal.lanes",
-                lane,
-                "wal.lane",
-                lane);
+        Map<String, String> settings = Map.of("storage.uri", s3.uri(), "wal.lanes", lane, "wal.lane", lane);
         int port = FreshetProcess.freePort();
         DurableWriters writers;
         try (SmallServer server =
@@ -79,11 +71,11 @@ class StoreFaultIT {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
-            for (FaultProxy.Fault fault : FaultProxy.Fault.values()) {
+            for (Fault fault : Fault.values()) {
                 writers.awaitProgress();
                 failAWhile(fault);
                 long end = System.nanoTime();
-                proxy.set(FaultProxy.Fault.NONE);
+                s3.heal();
                 writers.awaitProgress();
                 long resumedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - end);
                 System.out.println(lane + " lane, " + fault + ": acknowledges again after " + resumedMs + " ms");
@@ -106,14 +98,14 @@ class StoreFaultIT {
     }
 
     /** Until requests were spoiled and the fault has lasted. */
-    private void failAWhile(FaultProxy.Fault fault) {
-        if (fault == FaultProxy.Fault.NONE) {
+    private void failAWhile(Fault fault) {
+        if (fault == Fault.NONE) {
             return;
         }
-        long before = proxy.spoiled();
-        proxy.set(fault);
+        long before = s3.faulted();
+        s3.inject(fault);
         await().during(Duration.ofMillis(FAULT_MS))
                 .atMost(Duration.ofSeconds(20))
-                .until(() -> proxy.spoiled() > before);
+                .until(() -> s3.faulted() > before);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.format.SlotObjects;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
@@ -54,12 +55,12 @@ class WalLanesST {
     @TempDir
     Path directory;
 
-    private S3Server s3;
+    private Store s3;
 
     @BeforeEach
     void startStore() throws Exception {
         System.out.println(rounds + " rounds, seed " + seed);
-        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
+        s3 = Store.start(directory.resolve("s3"), BUCKET);
     }
 
     @AfterEach
@@ -74,7 +75,7 @@ class WalLanesST {
                 "--wal",
                 lanes,
                 "--bucket",
-                s3.uri(BUCKET),
+                s3.uri(),
                 "--override=storage.upload.bytes=8388608",
                 "--override=storage.upload.interval.ms=2000");
     }
@@ -157,7 +158,7 @@ class WalLanesST {
                     clients, DurableWriters.partitionsOf("survivors", PARTITIONS), PRODUCERS, seed);
             for (int outage = 0; outage < 2; outage++) {
                 writers.awaitProgress();
-                s3.interrupt();
+                s3.stop();
                 pause(4000);
                 s3.restart();
             }

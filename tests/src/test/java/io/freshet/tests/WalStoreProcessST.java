@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.nemesis.WalStoreProcess;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,9 +37,8 @@ class WalStoreProcessST {
 
     @Test
     void putIfAbsentHasOneWinnerAndKillLeavesNoPartialObject() throws Exception {
-        try (WalStoreProcess store = WalStoreProcess.launch(directory.resolve("store"), "127.0.0.1");
+        try (Store store = Store.fork(directory.resolve("store"), "wal", "127.0.0.1");
                 S3AsyncClient client = client(store)) {
-            store.awaitReady();
             for (int round = 0; round < 100; round++) {
                 race(client, "raced/" + round);
             }
@@ -49,7 +48,7 @@ class WalStoreProcessST {
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> bytesIn(store.bucket().resolve("torn")) > 0);
-            store.kill();
+            store.stop();
             assertThat(interrupted.join()).isFalse();
             store.restart();
 
@@ -97,7 +96,7 @@ class WalStoreProcessST {
         }
     }
 
-    private static S3AsyncClient client(WalStoreProcess store) {
+    private static S3AsyncClient client(Store store) {
         return S3AsyncClient.builder()
                 .endpointOverride(URI.create(store.endpoint()))
                 .region(Region.US_EAST_1)

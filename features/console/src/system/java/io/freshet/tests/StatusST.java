@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.command.local.LocalCluster;
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.FakeClocks;
-import io.freshet.tests.nemesis.FaultProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -103,12 +104,12 @@ class StatusST {
     @LongRun
     void theBackupTheStoreAndTheMirror() throws Exception {
         String metrics = "127.0.0.1:" + FreshetProcess.freePort();
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
-                FaultProxy proxy = FaultProxy.start(s3.port());
+        try (Store s3 = Store.start(directory.resolve("s3"), "data");
+                Store healthy = s3.newEndpoint();
                 WatchedServer server = start(
                         3,
                         environment(s3),
-                        storeBehind(proxy, s3),
+                        "storage.uri=" + s3.uri(),
                         "backup.metrics.url=http://" + metrics + "/metrics")) {
             server.appears("backup");
             ProcessBuilder builder = new ProcessBuilder(
@@ -116,7 +117,7 @@ class StatusST {
                             "storage",
                             "backup",
                             "--bucket",
-                            s3.uri("data"),
+                            healthy.uri(),
                             "--to",
                             directory.resolve("backup").toUri().toString(),
                             "--follow",
@@ -128,10 +129,10 @@ class StatusST {
             Process backup = builder.start();
             try {
                 server.clears();
-                proxy.set(FaultProxy.Fault.DENIED);
+                s3.inject(Fault.DENIED);
                 server.clients().createTopic("unmirrored", 1, Map.of());
                 server.appears("store", "mirror");
-                proxy.set(FaultProxy.Fault.NONE);
+                s3.heal();
                 server.clears();
             } finally {
                 backup.destroyForcibly().waitFor();
@@ -143,18 +144,17 @@ class StatusST {
     @Test
     @LongRun
     void aWalThatFillsUp() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
-                FaultProxy proxy = FaultProxy.start(s3.port());
+        try (Store s3 = Store.start(directory.resolve("s3"), "data");
                 WatchedServer server =
-                        start(1, environment(s3), storeBehind(proxy, s3), "wal.capacity.bytes=25165824");
+                        start(1, environment(s3), "storage.uri=" + s3.uri(), "wal.capacity.bytes=25165824");
                 var producer = server.clients().producer(Map.of("buffer.memory", 64 << 20))) {
             server.clients().createTopic("orders", 1, Map.of());
-            proxy.set(FaultProxy.Fault.DENIED);
+            s3.inject(Fault.DENIED);
             for (int i = 0; i < 210; i++) {
                 producer.send(new ProducerRecord<>("orders", new byte[100_000]), (sent, error) -> {});
             }
             server.appears("wal_full");
-            proxy.set(FaultProxy.Fault.NONE);
+            s3.heal();
             server.clears();
         }
     }
@@ -162,17 +162,16 @@ class StatusST {
     @Test
     @LongRun
     void partitionsWhoseWalCannotBeTakenOver() throws Exception {
-        try (S3Server s3 = S3Server.start(directory.resolve("s3"), "data");
-                FaultProxy proxy = FaultProxy.start(s3.port());
-                WatchedServer server = start(3, environment(s3), storeBehind(proxy, s3));
+        try (Store s3 = Store.start(directory.resolve("s3"), "data");
+                WatchedServer server = start(3, environment(s3), "storage.uri=" + s3.uri());
                 Admin admin = server.clients().admin();
                 var producer = server.clients().producer(Map.of())) {
             createOn(admin, 3, 1, Map.of());
             producer.send(new ProducerRecord<>("orders", new byte[1])).get(60, SECONDS);
-            proxy.set(FaultProxy.Fault.DENIED);
+            s3.inject(Fault.DENIED);
             whilePaused(3, () -> {
                 server.appears("partitions_offline");
-                proxy.set(FaultProxy.Fault.NONE);
+                s3.heal();
                 server.hasOnly("broker_down", "voter");
             });
             server.clears();
@@ -297,14 +296,10 @@ class StatusST {
         return WatchedServer.start(directory.resolve("data"), brokers, environment, settings);
     }
 
-    private static Map<String, String> environment(S3Server s3) {
+    private static Map<String, String> environment(Store s3) {
         Map<String, String> environment = new HashMap<>(s3.credentials());
         environment.put("AWS_EC2_METADATA_DISABLED", "true");
         return environment;
-    }
-
-    private static String storeBehind(FaultProxy proxy, S3Server s3) {
-        return "storage.uri=" + s3.uri("data").replace(":" + s3.port(), ":" + proxy.port());
     }
 
     private static String change(WatchedServer server, String name, String json) throws Exception {

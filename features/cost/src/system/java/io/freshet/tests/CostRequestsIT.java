@@ -7,12 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.server.wal.WalDevices;
-import io.freshet.tests.bench.StoreProxy;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,13 +48,11 @@ class CostRequestsIT {
     @TempDir
     Path directory;
 
-    private S3Server s3;
-    private StoreProxy counting;
+    private Store s3;
 
     @BeforeEach
     void startStore() throws Exception {
-        s3 = S3Server.start(directory.resolve("s3"), BUCKET);
-        counting = StoreProxy.start(s3.port(), 0);
+        s3 = Store.start(directory.resolve("s3"), BUCKET);
         System.setProperty("aws.accessKeyId", s3.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", s3.credentials().get("AWS_SECRET_ACCESS_KEY"));
     }
@@ -67,20 +61,13 @@ class CostRequestsIT {
     void stopStore() throws Exception {
         System.clearProperty("aws.accessKeyId");
         System.clearProperty("aws.secretAccessKey");
-        counting.close();
         s3.close();
     }
 
     /** Requests by kind, as the S3 server counts them. */
-    private Map<String, Long> served() throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + counting.port() + "/-/counts");
-        String text = HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+    private Map<String, Long> served() {
         Map<String, Long> served = new TreeMap<>();
-        text.lines()
-                .map(line -> line.split(" "))
-                .forEach(fields -> served.merge(fields[1], Long.parseLong(fields[2]), Long::sum));
+        s3.requests().lines().forEach(line -> served.merge(line.kind().name(), line.requests(), Long::sum));
         return served;
     }
 
@@ -138,8 +125,7 @@ class CostRequestsIT {
                 "undo.retention.ms",
                 "0",
                 "storage.uri",
-                "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + counting.port()
-                        + "&region=us-east-1&pathStyle=true&partSizeMiB=5",
+                s3.uri() + "&partSizeMiB=5",
                 "wal.lanes",
                 "block,s3",
                 "wal.lane",

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.AdminFaults;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Enclosed;
@@ -64,7 +65,7 @@ public final class ZoneTraffic {
         try {
             Path directory = Path.of(arguments[1]);
             ZoneNetwork network = ZoneNetwork.create();
-            S3Server s3 = S3Server.start(directory.resolve("s3"), "zones", ZoneNetwork.STORE_HOST);
+            Store s3 = Store.start(directory.resolve("s3"), "zones", ZoneNetwork.STORE_HOST);
             Map<String, String> settings = Map.of(
                     "storage.uri", s3.uri("zones"),
                     "wal.lanes", "s3,block",

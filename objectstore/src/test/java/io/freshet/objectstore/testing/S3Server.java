@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.testing;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.auth.AuthenticationType;
@@ -36,8 +39,20 @@ public final class S3Server implements AutoCloseable {
                 .jettyMaxThreads(64)
                 .build();
         proxy.start();
-        Awaitility.await().until(() -> proxy.getState().equals("STARTED"));
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> proxy.getState().equals("STARTED"));
         return new S3Server(proxy, blobs);
+    }
+
+    /** Serves the directory in the first argument and prints the endpoint. Runs until it is killed or its parent exits. */
+    public static void main(String[] arguments) throws Exception {
+        PrintStream parent = System.out;
+        System.setOut(System.err); // the parent reads only the endpoint
+        parent.println(start(Path.of(arguments[0])).endpoint());
+        System.in.transferTo(OutputStream.nullOutputStream());
+        Runtime.getRuntime().halt(0);
     }
 
     /** Makes the SDK's default credential chain of this JVM find this server's credentials. */

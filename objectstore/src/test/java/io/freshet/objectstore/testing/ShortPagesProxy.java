@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.testing;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,16 +37,14 @@ public final class ShortPagesProxy implements AutoCloseable {
     private static final String KEYS = "keys:";
 
     private final S3AsyncClient upstream;
-    private final HttpServer server;
+    private final LoopbackServer server;
     private final Defect defect;
     private final AtomicInteger requests = new AtomicInteger();
 
     public ShortPagesProxy(S3AsyncClient upstream, Defect defect) throws IOException {
         this.defect = defect;
         this.upstream = upstream;
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::respond);
-        server.start();
+        server = new LoopbackServer(this::respond);
     }
 
     /** A plain client of the AWS SDK. Closing the last one takes two seconds, so tests share theirs. */
@@ -68,39 +59,31 @@ public final class ShortPagesProxy implements AutoCloseable {
     }
 
     public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        return URI.create(server.url());
     }
 
     public int requests() {
         return requests.get();
     }
 
-    private void respond(HttpExchange exchange) throws IOException {
+    private LoopbackServer.Response respond(LoopbackServer.Request request) {
         boolean isThrottled = requests.incrementAndGet() % 3 == 0 && defect == Defect.THROTTLING;
-        String body = isThrottled ? "<Error><Code>SlowDown</Code></Error>" : list(exchange.getRequestURI());
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().add("Connection", "close"); // avoids the delayed ACK between headers and body
-        exchange.sendResponseHeaders(isThrottled ? 503 : 200, bytes.length);
-        exchange.getResponseBody().write(bytes);
-        exchange.close();
+        String body = isThrottled ? "<Error><Code>SlowDown</Code></Error>" : list(request);
+        return LoopbackServer.Response.of(isThrottled ? 503 : 200, Map.of(), body);
     }
 
-    private String list(URI request) {
+    private String list(LoopbackServer.Request request) {
         if (defect == Defect.EMPTY_WITHOUT_TOKEN || defect == Defect.REPEATED_TOKEN) {
             return page(List.of(), true, defect == Defect.REPEATED_TOKEN ? "same" : "");
         }
-        Map<String, String> query = Arrays.stream(request.getRawQuery().split("&"))
-                .map(pair -> pair.split("=", 2))
-                .collect(Collectors.toMap(
-                        pair -> pair[0],
-                        pair -> pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8)));
+        Map<String, String> query = request.query();
         String token = query.getOrDefault("continuation-token", EMPTY + query.getOrDefault("start-after", ""));
         String after = token.substring(token.indexOf(':') + 1);
         if (token.startsWith(EMPTY) && defect != Defect.NO_TOKEN) {
             return page(List.of(), true, KEYS + after);
         }
         ListObjectsV2Response response = upstream.listObjectsV2(r -> r.bucket(
-                                request.getPath().replace("/", ""))
+                                request.path().replace("/", ""))
                         .prefix(query.get("prefix"))
                         .startAfter(after.isEmpty() ? null : after)
                         .maxKeys(Math.min(KEYS_PER_PAGE, Integer.parseInt(query.getOrDefault("max-keys", "1000")))))
@@ -124,6 +107,6 @@ public final class ShortPagesProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
     }
 }

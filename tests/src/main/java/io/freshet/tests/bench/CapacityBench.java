@@ -2,6 +2,8 @@
 package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.LoadGenerator.Transfer;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +91,7 @@ public final class CapacityBench {
     }
 
     private void runOnS3(String server, Path directory) throws Exception {
-        try (ModelStore store = new ModelStore(StoreLatency.likeS3(LATENCY_SEED), tls.serverSockets())) {
+        try (Store store = Store.inMemory(tls.serverSockets()).latency(StoreLatency.likeS3(LATENCY_SEED))) {
             String uri = store.uri() + (server.equals("sdk") ? "&client=sdk" : "");
             runFreshet(server, directory, List.of("--wal", "s3", "--bucket", uri));
             if (loads.contains("gets") && !server.equals("baseline")) {
@@ -108,7 +110,7 @@ public final class CapacityBench {
     private void runFreshet(String server, Path directory, List<String> storeOptions) throws Exception {
         List<String> options = new ArrayList<>(storeOptions);
         overrides().forEach((key, value) -> options.add("--override=" + key + "=" + value));
-        Map<String, String> environment = new HashMap<>(StoreProcess.credentials());
+        Map<String, String> environment = new HashMap<>(Store.CREDENTIALS);
         environment.put("KAFKA_OPTS", setting("KAFKA_OPTS") + " " + String.join(" ", tls.trustOptions()));
         // Nothing is written to the distribution.
         environment.put("FRESHET_CLASS_ARCHIVE", "off");

@@ -2,7 +2,10 @@
 package io.freshet.tests.bench;
 
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.tests.bench.StoreRequest.Kind;
+import io.freshet.tests.kit.store.Requests;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
+import io.freshet.tests.kit.store.StoreRequest.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +34,7 @@ public final class ColdReadBench {
     private static final double GIB = 1 << 30;
 
     private final Options options;
-    private final StoreProcess store;
+    private final Store store;
     private final Samples speedRatios = new Samples();
     private final Samples cpuRatios = new Samples();
     private int httpPort;
@@ -42,24 +45,24 @@ public final class ColdReadBench {
     /** Throughput, and the CPU seconds per GiB of the process that reads from the store. */
     private record Figure(double mibPerSecond, double cpu) {}
 
-    private ColdReadBench(Options options, StoreProcess store) {
+    private ColdReadBench(Options options, Store store) {
         this.options = options;
         this.store = store;
     }
 
-    /** Arguments: the distribution, class path of the S3 server, data directory, MiB, partitions, rounds, comma-separated parts. */
+    /** Arguments: the distribution, data directory, MiB, partitions, rounds, comma-separated parts. */
     public static void main(String[] a) throws Exception {
-        Path work = Files.createDirectories(Path.of(a[2]));
-        Set<String> parts = Set.of(a[6].split(",", -1));
+        Path work = Files.createDirectories(Path.of(a[1]));
+        Set<String> parts = Set.of(a[5].split(",", -1));
         if (!Set.of(REPLAY, FIRST).containsAll(parts)) {
-            throw new IllegalArgumentException("Unknown part in " + a[6] + "; use replay or first");
+            throw new IllegalArgumentException("Unknown part in " + a[5] + "; use replay or first");
         }
         Options options = new Options(
-                Path.of(a[0]), work, Long.parseLong(a[3]) << 20, Integer.parseInt(a[4]), Integer.parseInt(a[5]), parts);
+                Path.of(a[0]), work, Long.parseLong(a[2]) << 20, Integer.parseInt(a[3]), Integer.parseInt(a[4]), parts);
         Commands.killChildrenOnExit();
-        System.setProperty("aws.accessKeyId", StoreProcess.credentials().get("AWS_ACCESS_KEY_ID"));
-        System.setProperty("aws.secretAccessKey", StoreProcess.credentials().get("AWS_SECRET_ACCESS_KEY"));
-        try (StoreProcess store = StoreProcess.start(a[1], work.resolve("s3"), work.resolve("s3.log"), LATENCY_SEED);
+        System.setProperty("aws.accessKeyId", Store.CREDENTIALS.get("AWS_ACCESS_KEY_ID"));
+        System.setProperty("aws.secretAccessKey", Store.CREDENTIALS.get("AWS_SECRET_ACCESS_KEY"));
+        try (Store store = Store.forkForBenchmark(work.resolve("s3")).latency(StoreLatency.likeS3(LATENCY_SEED));
                 PlainReads plain = new PlainReads(store.uri())) {
             new ColdReadBench(options, store).run(plain);
         }
@@ -78,7 +81,7 @@ public final class ColdReadBench {
         }
         for (int round = 0; round < options.rounds; round++) {
             if (options.parts.contains(REPLAY)) {
-                Figure baseline = measure("plain reads", MachineCpu::ownSeconds, () -> plain.read(objects));
+                Figure baseline = measure("plain reads", this::readerCpuSeconds, () -> plain.read(objects));
                 System.out.println();
                 Figure replay = replay();
                 speedRatios.add(replay.mibPerSecond / baseline.mibPerSecond);
@@ -128,31 +131,39 @@ public final class ColdReadBench {
     private Figure replay() throws Exception {
         try (ServerProcess server = startServer();
                 FetchConnection connection = warmUpAndConnect(server)) {
-            double readerCpu = MachineCpu.ownSeconds();
+            double readerCpu = readerCpuSeconds();
             Figure figure =
                     measure(REPLAY, server::cpuSeconds, () -> ReplayClient.readAll(connection, options.partitions, 0));
             System.out.printf(
                     Locale.ROOT,
                     "; %.1f MiB per fetch; reader %.2f CPU s/GiB; broker peak RSS %.0f MiB, block cache reserved %.0f MiB%n",
                     options.bytes / MIB / connection.fetchCount(),
-                    (MachineCpu.ownSeconds() - readerCpu) / (options.bytes / GIB),
+                    (readerCpuSeconds() - readerCpu) / (options.bytes / GIB),
                     server.peakResidentBytes() / MIB,
                     ServerMetrics.of(httpPort).sum("freshet_blockcache_reserved_bytes") / MIB);
             return figure;
         }
     }
 
+    private double storeCpuSeconds() {
+        return MachineCpu.processSeconds(store.pid()) + store.frontendCpuSeconds();
+    }
+
+    private double readerCpuSeconds() {
+        return MachineCpu.ownSeconds() - store.frontendCpuSeconds();
+    }
+
     /** Runs {@code read}, which returns a number of bytes, and prints its figures without ending the line. */
     private Figure measure(String name, DoubleSupplier cpuSeconds, Callable<Long> read) throws Exception {
-        store.reset();
-        double storeCpu = store.cpuSeconds();
+        store.resetRequests();
+        double storeCpu = storeCpuSeconds();
         double cpu = cpuSeconds.getAsDouble();
         long begin = System.nanoTime();
         long bytes = read.call();
         double seconds = (System.nanoTime() - begin) / 1e9;
         Figure figure = new Figure(bytes / MIB / seconds, (cpuSeconds.getAsDouble() - cpu) / (bytes / GIB));
-        double storeCpuPerGib = (store.cpuSeconds() - storeCpu) / (bytes / GIB);
-        StoreProcess.Requests requests = store.requests();
+        double storeCpuPerGib = (storeCpuSeconds() - storeCpu) / (bytes / GIB);
+        Requests requests = store.requests();
         System.out.printf(
                 Locale.ROOT,
                 "%s: %.0f MiB in %.1f s, %.0f MiB/s, %.2f CPU s/GiB; %d GET, %d HEAD, %.0f MiB from the store;"
@@ -183,7 +194,7 @@ public final class ColdReadBench {
                 options.work,
                 ServerProcess.freePort(),
                 httpPort,
-                StoreProcess.credentials(),
+                Store.CREDENTIALS,
                 List.of("--bucket", store.uri(), "--override=storage.compaction.enable=false"));
     }
 }

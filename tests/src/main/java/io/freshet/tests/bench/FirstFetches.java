@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
-import io.freshet.tests.bench.StoreProcess.TimedRead;
+import io.freshet.tests.kit.store.Requests.TimedRead;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +22,7 @@ final class FirstFetches {
     /** The default capacity of the block WAL. */
     private static final long MAX_UPLOAD_BYTES = 512 << 20;
 
-    private final StoreProcess store;
+    private final Store store;
     private final int partitions;
     private final long topicBytes;
     private final long strideBytes;
@@ -31,7 +32,7 @@ final class FirstFetches {
     private final Samples roundTrips = new Samples();
 
     /** An object holds either one partition or a whole upload, so the largest one bounds how much of the topic an object spans. */
-    FirstFetches(StoreProcess store, int partitions, long topicBytes, long largestObjectBytes) {
+    FirstFetches(Store store, int partitions, long topicBytes, long largestObjectBytes) {
         this.store = store;
         this.partitions = partitions;
         this.topicBytes = topicBytes;
@@ -61,7 +62,7 @@ final class FirstFetches {
             bytes = connection.fetch(Map.of(partition, offset)).get(0).bytes();
         } while (bytes == 0);
         long end = System.nanoTime();
-        List<TimedRead> reads = store.recentReads().stream()
+        List<TimedRead> reads = store.requests().recentReads().stream()
                 .filter(read -> read.beginNanos() - begin >= 0 && end - read.endNanos() >= 0)
                 .sorted(Comparator.comparingLong(TimedRead::endNanos))
                 .toList();
@@ -103,9 +104,9 @@ final class FirstFetches {
     private void awaitQuietStore() throws IOException, InterruptedException {
         List<TimedRead> before;
         do {
-            before = store.recentReads();
+            before = store.requests().recentReads();
             TimeUnit.MILLISECONDS.sleep(QUIET_MS);
-        } while (!store.recentReads().equals(before));
+        } while (!store.requests().recentReads().equals(before));
     }
 
     void printSummary() {

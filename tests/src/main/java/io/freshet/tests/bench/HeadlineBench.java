@@ -4,6 +4,7 @@ package io.freshet.tests.bench;
 import io.freshet.tests.bench.HeadlineLoads.Load;
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.cluster.ClusterBench;
+import io.freshet.tests.kit.store.Store;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
@@ -126,7 +127,7 @@ public final class HeadlineBench {
             cluster.measureKafka(options.kafkaLibraries, directory);
         } else {
             try (HeadlineStores stores = HeadlineStores.start()) {
-                cluster.measureFreshet(options.home, directory, stores.settings(column), StoreProcess.credentials());
+                cluster.measureFreshet(options.home, directory, stores.settings(column), Store.CREDENTIALS);
             }
         }
         Commands.delete(directory);

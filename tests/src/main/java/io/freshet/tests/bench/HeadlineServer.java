@@ -3,6 +3,7 @@ package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Transfer;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class HeadlineServer implements AutoCloseable {
                 .toList();
         ServerProcess process = column == Column.KAFKA
                 ? new KafkaServer(kafkaLibraries, "1g").start(directory, port, secondPort, Map.of())
-                : ServerProcess.up(home, directory, port, secondPort, StoreProcess.credentials(), overrides);
+                : ServerProcess.up(home, directory, port, secondPort, Store.CREDENTIALS, overrides);
         PerfTools tools = new PerfTools(home, process.bootstrap(), directory.resolve("client.log"));
         return new HeadlineServer(column, process, secondPort, tools, stores);
     }

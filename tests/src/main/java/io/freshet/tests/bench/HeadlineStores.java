@@ -3,20 +3,27 @@ package io.freshet.tests.bench;
 
 import io.freshet.objectstore.ListPrices;
 import io.freshet.tests.bench.HeadlineTable.Column;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import javax.net.ServerSocketFactory;
 
 /** The simulated stores of one column: S3, and three S3 Express buckets of which the first is in the broker's zone. */
-record HeadlineStores(ModelStore main, List<ModelStore> express) implements AutoCloseable {
+record HeadlineStores(Store main, List<Store> express) implements AutoCloseable {
     static HeadlineStores start() throws IOException {
-        List<ModelStore> express = new ArrayList<>();
+        List<Store> express = new ArrayList<>();
         for (int zone = 0; zone < 3; zone++) {
-            express.add(new ModelStore(StoreLatency.likeS3Express(11 + zone, zone > 0)));
+            express.add(inMemory(StoreLatency.likeS3Express(11 + zone, zone > 0)));
         }
-        return new HeadlineStores(new ModelStore(StoreLatency.likeS3(7)), express);
+        return new HeadlineStores(inMemory(StoreLatency.likeS3(7)), express);
+    }
+
+    private static Store inMemory(StoreLatency latency) throws IOException {
+        return Store.inMemory(ServerSocketFactory.getDefault()).latency(latency);
     }
 
     /** The only settings that differ from the defaults. */
@@ -34,23 +41,23 @@ record HeadlineStores(ModelStore main, List<ModelStore> express) implements Auto
                         "wal.lane",
                         "express",
                         "wal.express.uris",
-                        express.stream().map(ModelStore::uri).collect(Collectors.joining(",")));
+                        express.stream().map(Store::uri).collect(Collectors.joining(",")));
             case S3 -> Map.of("storage.uri", main.uri(), "wal.lanes", "s3", "wal.lane", "s3");
         };
     }
 
     /** What AWS would charge for the WAL requests so far. */
     double walDollars() {
-        return main.walDollars(ListPrices.S3)
+        return main.requests().dollars("wal", ListPrices.S3)
                 + express.stream()
-                        .mapToDouble(store -> store.walDollars(ListPrices.S3_EXPRESS))
+                        .mapToDouble(store -> store.requests().dollars("wal", ListPrices.S3_EXPRESS))
                         .sum();
     }
 
     @Override
     public void close() throws IOException {
         main.close();
-        for (ModelStore store : express) {
+        for (Store store : express) {
             store.close();
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ public final class PlainReadsProcess implements AutoCloseable {
         command.addAll(jvm);
         command.addAll(List.of(PlainReadsProcess.class.getName(), uri, Long.toString(bytes)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
-        builder.environment().putAll(StoreProcess.credentials());
+        builder.environment().putAll(Store.CREDENTIALS);
         this.process = builder.start();
         this.log = log;
         nextNumber();

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
-import static io.freshet.tests.bench.StoreRequest.Kind.BEGIN;
-import static io.freshet.tests.bench.StoreRequest.Kind.COMPLETE;
-import static io.freshet.tests.bench.StoreRequest.Kind.DELETE;
-import static io.freshet.tests.bench.StoreRequest.Kind.GET;
-import static io.freshet.tests.bench.StoreRequest.Kind.HEAD;
-import static io.freshet.tests.bench.StoreRequest.Kind.LIST;
-import static io.freshet.tests.bench.StoreRequest.Kind.PART;
-import static io.freshet.tests.bench.StoreRequest.Kind.PUT;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.BEGIN;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.COMPLETE;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.DELETE;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.GET;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.HEAD;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.LIST;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.PART;
+import static io.freshet.tests.kit.store.StoreRequest.Kind.PUT;
 
-import io.freshet.tests.bench.StoreProcess.Line;
-import io.freshet.tests.bench.StoreProcess.Requests;
-import io.freshet.tests.bench.StoreRequest.Kind;
 import io.freshet.tests.bench.Workloads.Load;
+import io.freshet.tests.kit.store.Requests;
+import io.freshet.tests.kit.store.Requests.Line;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
+import io.freshet.tests.kit.store.StoreRequest.Kind;
 import io.freshet.wal.s3.S3WalConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -52,7 +54,6 @@ public final class S3WalBench {
 
     /**
      * @param home the distribution
-     * @param storeClassPath class path of the S3 server
      * @param work an empty data directory
      * @param stores of direct and latency
      * @param loads of idle, trickle, outage, defaults, commits, transactions, and numbers of MiB/s
@@ -63,7 +64,6 @@ public final class S3WalBench {
      */
     private record Options(
             Path home,
-            String storeClassPath,
             Path work,
             List<String> stores,
             List<String> loads,
@@ -81,14 +81,13 @@ public final class S3WalBench {
     public static void main(String[] a) throws Exception {
         Options options = new Options(
                 Path.of(a[0]),
-                a[1],
-                Path.of(a[2]),
+                Path.of(a[1]),
+                list(a[2]),
                 list(a[3]),
-                list(a[4]),
+                Integer.parseInt(a[4]),
                 Integer.parseInt(a[5]),
                 Integer.parseInt(a[6]),
-                Integer.parseInt(a[7]),
-                list(a[8]));
+                list(a[7]));
         Files.createDirectories(options.work());
         S3WalBench bench = new S3WalBench(options);
         for (String store : options.stores()) {
@@ -105,11 +104,8 @@ public final class S3WalBench {
     private void run(String kind) throws Exception {
         Path directory = options.work().resolve(kind);
         Files.createDirectories(directory);
-        try (StoreProcess store = StoreProcess.start(
-                        options.storeClassPath(),
-                        directory.resolve("s3"),
-                        directory.resolve("s3.log"),
-                        kind.equals("direct") ? 0 : 7);
+        try (Store store = Store.forkForBenchmark(directory.resolve("s3"))
+                        .latency(kind.equals("direct") ? StoreLatency.none() : StoreLatency.likeS3(7));
                 ServerProcess server = startServer(store, directory)) {
             Workloads on = new Workloads(server);
             on.createTopic("warm-up", PARTITIONS, Map.of());
@@ -128,7 +124,7 @@ public final class S3WalBench {
         }
     }
 
-    private ServerProcess startServer(StoreProcess store, Path directory) throws IOException, InterruptedException {
+    private ServerProcess startServer(Store store, Path directory) throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
         List<String> command = new ArrayList<>(List.of(
                 options.home().resolve("bin/freshet").toString(),
@@ -144,17 +140,16 @@ public final class S3WalBench {
                 "--bucket",
                 store.uri()));
         options.overrides().forEach(each -> command.add("--override=" + each));
-        return ServerProcess.start(
-                "freshet", command, StoreProcess.credentials(), directory.resolve("freshet.log"), port);
+        return ServerProcess.start("freshet", command, Store.CREDENTIALS, directory.resolve("freshet.log"), port);
     }
 
     /** A load of {@code mibPerSecond}, or "trickle": five records a second. */
-    private void rate(String kind, StoreProcess store, String bootstrap, Workloads on, String load) throws Exception {
+    private void rate(String kind, Store store, String bootstrap, Workloads on, String load) throws Exception {
         boolean isTrickle = load.equals("trickle");
         double wanted = isTrickle ? 5 / 1024.0 : Double.parseDouble(load);
         String topic = "rate-" + load;
         on.createTopic(topic, PARTITIONS, Map.of());
-        store.reset();
+        store.resetRequests();
         WriteClock clock = isTrickle ? null : new WriteClock(bootstrap, topic, PARTITIONS, CLOCK_INTERVAL);
         Load done = on.produceAtRate(
                 topic,
@@ -189,9 +184,9 @@ public final class S3WalBench {
     }
 
     /** One unthrottled producer with Kafka's defaults. Its in-flight data limits the size of a slot. */
-    private void defaults(String kind, StoreProcess store, Workloads on) throws Exception {
+    private void defaults(String kind, Store store, Workloads on) throws Exception {
         on.createTopic("defaults", 8, Map.of());
-        store.reset();
+        store.resetRequests();
         Map<String, Double> done = on.produceAtFullSpeed(
                 "defaults", Duration.ofSeconds(options.seconds()), Map.of("buffer.memory", "4194304"));
         Requests requests = store.requests();
@@ -209,9 +204,9 @@ public final class S3WalBench {
     }
 
     /** A consumer that commits its offsets again and again. */
-    private void commits(String kind, StoreProcess store, String bootstrap, Workloads on) throws Exception {
+    private void commits(String kind, Store store, String bootstrap, Workloads on) throws Exception {
         on.createTopic("commits", 1, Map.of());
-        store.reset();
+        store.resetRequests();
         Histogram took = CommitLoad.run(bootstrap, "commits", Duration.ofSeconds(options.seconds()));
         Line put = store.requests().line("wal", PUT);
         table.add(String.format(
@@ -225,9 +220,9 @@ public final class S3WalBench {
     }
 
     /** A producer that commits transactions of ten records again and again. */
-    private void transactions(String kind, StoreProcess store, String bootstrap, Workloads on) throws Exception {
+    private void transactions(String kind, Store store, String bootstrap, Workloads on) throws Exception {
         on.createTopic("transactions", 1, Map.of());
-        store.reset();
+        store.resetRequests();
         Map<String, Double> took =
                 TransactionLoad.run(bootstrap, "transactions", 10, Duration.ofSeconds(options.seconds()));
         table.add(String.format(Locale.ROOT, "%-8s transactions %s; load %s", kind, took, hostLoad()));
@@ -296,9 +291,9 @@ public final class S3WalBench {
     }
 
     /** Everything has been uploaded and tidied up before it begins: two upload intervals and a grace period. */
-    private void idle(String kind, StoreProcess store) throws Exception {
+    private void idle(String kind, Store store) throws Exception {
         Thread.sleep(Duration.ofSeconds(80).toMillis());
-        store.reset();
+        store.resetRequests();
         Thread.sleep(Duration.ofSeconds(options.idleSeconds()).toMillis());
         Requests requests = store.requests();
         long all = requests.lines().stream().mapToLong(Line::requests).sum();
@@ -314,7 +309,7 @@ public final class S3WalBench {
     }
 
     /** The store stands still for 20 s under 10 MiB/s; all that was acknowledged is there once afterwards. */
-    private void outage(String kind, StoreProcess store, Workloads on) throws Exception {
+    private void outage(String kind, Store store, Workloads on) throws Exception {
         on.createTopic("outage", PARTITIONS, Map.of());
         Thread pause = new Thread(() -> {
             try {
@@ -322,7 +317,7 @@ public final class S3WalBench {
                 store.pause();
                 Thread.sleep(20_000);
                 store.resume();
-            } catch (IOException | InterruptedException e) {
+            } catch (InterruptedException e) {
                 throw new IllegalStateException("The store could not be paused", e);
             }
         });

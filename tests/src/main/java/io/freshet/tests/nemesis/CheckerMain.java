@@ -2,12 +2,12 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.common.stream.WalPlacement;
-import io.freshet.tests.bench.StoreProcess;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
 import io.freshet.tests.workload.Workload;
 import java.io.PrintStream;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,22 +103,18 @@ public final class CheckerMain {
                 ? Optional.of(FakeClocks.in(directory.resolve("clocks")))
                 : Optional.empty();
         String storeHost = network.map(PrivateNetwork::storeHost).orElse("127.0.0.1");
-        try (StoreProcess s3 = StoreProcess.start(
-                        System.getProperty("java.class.path"),
-                        directory.resolve("s3"),
-                        directory.resolve("s3.log"),
-                        options.number("store-latency"),
-                        StoreProcess.LIGHT_JVM);
+        long latencySeed = options.number("store-latency");
+        try (Store s3 = Store.fork(directory.resolve("s3"), "bench", storeHost)
+                        .latency(latencySeed == 0 ? StoreLatency.none() : StoreLatency.likeS3(latencySeed));
                 WalStoreGroup walStores = WalStoreGroup.start(
                         directory, storeHost, options.isExpress() ? WalPlacement.EXPRESS_STORES : 0);
-                FaultProxy proxy = FaultProxy.start(InetAddress.getByName(storeHost), s3.port());
                 Cluster cluster = Cluster.start(
                         new Cluster.Plan(
                                 Path.of(options.text("distribution")),
                                 directory.resolve("fleet"),
                                 brokers,
-                                settings(options, s3.uriAt(storeHost, proxy.port()), walStores),
-                                StoreProcess.credentials(),
+                                settings(options, s3.uri(), walStores),
+                                Store.CREDENTIALS,
                                 network,
                                 clocks),
                         node -> zones.isEmpty()
@@ -127,10 +123,9 @@ public final class CheckerMain {
             OUT.println("cluster " + cluster.bootstrap() + ", lane " + options.text("lane") + ", nemesis "
                     + abilities.kinds());
             Optional<ExpressFaults> express = options.isExpress()
-                    ? Optional.of(new ExpressFaults(
-                            cluster, walStores, directory.resolve("s3").resolve(StoreProcess.BUCKET)))
+                    ? Optional.of(new ExpressFaults(cluster, walStores, s3.bucket()))
                     : Optional.empty();
-            return disrupt(options, abilities, cluster, proxy, express, history);
+            return disrupt(options, abilities, cluster, s3, express, history);
         }
     }
 
@@ -157,15 +152,15 @@ public final class CheckerMain {
             CheckerOptions options,
             Abilities abilities,
             Cluster cluster,
-            FaultProxy proxy,
+            Store s3,
             Optional<ExpressFaults> express,
             Path history)
             throws Exception {
         List<String> problems = new ArrayList<>();
         try (Workload workload = Workload.start(options.workload(cluster.bootstrap(), Map.of()), history);
                 ZoneWatch zones = options.zones().isEmpty() ? null : new ZoneWatch(cluster)) {
-            Nemesis nemesis = new Nemesis(
-                    cluster, proxy, express, workload.availability(), options.seed(), abilities.kinds(), OUT);
+            Nemesis nemesis =
+                    new Nemesis(cluster, s3, express, workload.availability(), options.seed(), abilities.kinds(), OUT);
             problems.addAll(nemesis.run(Duration.ofSeconds(options.number("seconds"))));
             if (zones != null) {
                 problems.addAll(zones.finish(OUT));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,13 +94,13 @@ public interface Disruption {
     }
 
     /** A disruption of {@code kind}, drawn by {@code random}. */
-    static Disruption draw(Kind kind, Cluster cluster, FaultProxy store, Optional<ExpressFaults> express, Random random)
+    static Disruption draw(Kind kind, Cluster cluster, Store store, Optional<ExpressFaults> express, Random random)
             throws IOException, InterruptedException {
         List<Integer> shuffled = new ArrayList<>(cluster.ids());
         Collections.shuffle(shuffled, random);
         int id = shuffled.get(0);
-        FaultProxy.Fault[] faults = FaultProxy.Fault.values();
-        FaultProxy.Fault fault = faults[1 + random.nextInt(faults.length - 1)];
+        Fault[] faults = Fault.values();
+        Fault fault = faults[1 + random.nextInt(faults.length - 1)];
         return switch (kind) {
             case KILL -> kill(cluster, List.of(id), "");
             case CONTROLLER -> kill(cluster, List.of(cluster.controller().orElse(id)), ", the controller");
@@ -109,7 +111,7 @@ public interface Disruption {
             case PARTITION -> NetworkFaults.draw(cluster.network(), cluster, random);
             case SLOW -> NetworkFaults.slow(cluster.network(), id);
             case CLOCK -> clock(cluster, id, random);
-            case STORE -> of("store " + fault, () -> store.set(fault), () -> store.set(FaultProxy.Fault.NONE));
+            case STORE -> of("store " + fault, () -> store.inject(fault), store::heal);
             case OUTAGE -> outage(store, Duration.ofSeconds(60));
             case MOVE -> AdminFaults.move(cluster, random.nextLong());
             case ZONE -> zone(cluster, cluster.zone(id));
@@ -176,12 +178,8 @@ public interface Disruption {
     }
 
     /** The store stops listening for connections. */
-    static Disruption outage(FaultProxy store, Duration length) {
-        return of(
-                "store GONE for " + length.toSeconds() + " s",
-                length,
-                () -> store.set(FaultProxy.Fault.GONE),
-                () -> store.set(FaultProxy.Fault.NONE));
+    static Disruption outage(Store store, Duration length) {
+        return of("store GONE for " + length.toSeconds() + " s", length, () -> store.inject(Fault.GONE), store::heal);
     }
 
     /** Something that touches processes. */

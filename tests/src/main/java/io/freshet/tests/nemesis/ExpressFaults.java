@@ -63,7 +63,7 @@ final class ExpressFaults {
     }
 
     private Disruption kill(int index) {
-        return Disruption.of("kill -9 " + name(index), group.get(index)::kill, group.get(index)::restart);
+        return Disruption.of("kill -9 " + name(index), group.get(index)::stop, group.get(index)::restart);
     }
 
     private Disruption pause(int index) {
@@ -74,7 +74,7 @@ final class ExpressFaults {
         return redundancy.await(READMISSION_WAIT).isPresent()
                 ? Disruption.of(
                         "kill -9 " + name(index) + ", too early to empty it",
-                        group.get(index)::kill,
+                        group.get(index)::stop,
                         group.get(index)::restart)
                 : Disruption.of("empty " + name(index), group.get(index)::empty, group.get(index)::restart);
     }

@@ -2,6 +2,7 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.common.FreshetException;
+import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Availability;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -35,7 +36,7 @@ public final class Nemesis {
     private static final Duration SETTLING = Duration.ofSeconds(15);
 
     private final Cluster cluster;
-    private final FaultProxy store;
+    private final Store store;
     private final Availability availability;
     private final Random random;
     private final List<Disruption.Kind> kinds;
@@ -47,7 +48,7 @@ public final class Nemesis {
 
     public Nemesis(
             Cluster cluster,
-            FaultProxy store,
+            Store store,
             Availability availability,
             long seed,
             Set<Disruption.Kind> kinds,
@@ -57,7 +58,7 @@ public final class Nemesis {
 
     Nemesis(
             Cluster cluster,
-            FaultProxy store,
+            Store store,
             Optional<ExpressFaults> express,
             Availability availability,
             long seed,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -43,7 +44,7 @@ record Redundancy(Cluster cluster, WalStoreGroup group, Path mainBucket) {
         try {
             for (WalState wal : neededWals()) {
                 String placement = read(mainBucket, ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()));
-                for (WalStoreProcess store : group.stores()) {
+                for (Store store : group.stores()) {
                     String mark =
                             read(store.bucket(), ObjectKeys.WAL_STORE_MARK).split("\n", 2)[0];
                     if (!placement.contains(" " + mark + " ")) {

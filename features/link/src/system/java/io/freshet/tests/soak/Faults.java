@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.soak;
 
-import io.freshet.tests.nemesis.FaultProxy.Fault;
+import io.freshet.tests.kit.store.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,20 +60,20 @@ final class Faults {
 
     void failStore(int store, Fault fault) throws Exception {
         journal.disturb((store == 0 ? "store " : "express store " + store + " ") + fault, () -> {
-            site.stores().proxies().get(store).set(fault);
+            site.stores().proxies().get(store).inject(fault);
             last(LONG);
-            site.stores().proxies().get(store).set(Fault.NONE);
+            site.stores().proxies().get(store).heal();
             site.cluster().awaitReady();
         });
     }
 
     /** The broker and the express store of zone c. */
     void loseZone() throws Exception {
-        site.stores().proxies().get(3).set(Fault.GONE);
+        site.stores().proxies().get(3).inject(Fault.GONE);
         journal.disturb("zone c", () -> {
             site.cluster().kill(3);
             last(LONG);
-            site.stores().proxies().get(3).set(Fault.NONE);
+            site.stores().proxies().get(3).heal();
             site.start(List.of(3));
         });
     }

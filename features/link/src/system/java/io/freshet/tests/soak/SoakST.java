@@ -7,8 +7,8 @@ import io.freshet.tests.LongRun;
 import io.freshet.tests.ReleasedBuild;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.link.SourceKafka;
-import io.freshet.tests.nemesis.FaultProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +99,7 @@ class SoakST {
                     faults.kill(List.of(2));
                     faults.pause(3);
                 },
-                load -> faults.failStore(0, FaultProxy.Fault.GONE),
+                load -> faults.failStore(0, Fault.GONE),
                 load -> operations.addBroker(),
                 load -> journal.disturb("switch", migration::switchTopic),
                 load -> operations.removeBroker(),

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.soak;
 
-import io.freshet.tests.S3Server;
-import io.freshet.tests.nemesis.FaultProxy;
+import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** One S3 server with the cluster's store, the three express stores and the backup. Brokers reach each store through its own proxy. */
-record Stores(Path directory, S3Server server, List<FaultProxy> proxies) implements AutoCloseable {
+record Stores(Path directory, Store server, List<Store> proxies) implements AutoCloseable {
     static final int EXPRESS_STORES = 3;
 
     static Stores start(Path directory) throws Exception {
-        Stores stores = new Stores(directory, S3Server.start(directory, "backup"), new ArrayList<>());
+        Stores stores = new Stores(directory, Store.start(directory, "backup"), new ArrayList<>());
         for (int i = 0; i <= EXPRESS_STORES; i++) {
-            stores.proxies.add(FaultProxy.start(stores.server.port()));
+            stores.proxies.add(stores.server.newEndpoint());
         }
         return stores;
     }
@@ -40,8 +39,7 @@ record Stores(Path directory, S3Server server, List<FaultProxy> proxies) impleme
 
     /** @param store 0 for the cluster's store, and from 1 for the express stores */
     String proxied(String name, int store) {
-        return server.uri(name + store)
-                .replace(":" + server.port(), ":" + proxies.get(store).port());
+        return proxies.get(store).uri(name + store);
     }
 
     Map<String, String> environment() {
@@ -52,7 +50,7 @@ record Stores(Path directory, S3Server server, List<FaultProxy> proxies) impleme
 
     @Override
     public void close() throws IOException {
-        for (FaultProxy proxy : proxies) {
+        for (Store proxy : proxies) {
             proxy.close();
         }
         server.close();

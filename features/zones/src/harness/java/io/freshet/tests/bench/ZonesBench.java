@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.store.Requests;
+import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.kit.store.StoreLatency;
+import io.freshet.tests.kit.store.StoreRequest;
 import io.freshet.tests.nemesis.AdminFaults;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.ZoneCounters;
@@ -30,8 +34,7 @@ public final class ZonesBench {
     /** Arguments: distribution, directory for data, seconds of a phase, and the phases as ROUTING:MIB_PER_SECOND. */
     public static void main(String[] arguments) throws Exception {
         Path work = Files.createDirectories(Path.of(arguments[1]));
-        try (StoreProcess store = StoreProcess.start(
-                        System.getProperty("java.class.path"), work.resolve("s3"), work.resolve("s3.log"), 1);
+        try (Store store = Store.forkForBenchmark(work.resolve("s3")).latency(StoreLatency.likeS3(1));
                 Cluster cluster = Cluster.start(
                         new Cluster.Plan(
                                 Path.of(arguments[0]),
@@ -44,7 +47,7 @@ public final class ZonesBench {
                                         "false",
                                         "broker.session.timeout.ms",
                                         "30000"),
-                                StoreProcess.credentials()),
+                                Store.CREDENTIALS),
                         node -> Map.of("broker.rack", ZoneLoad.rack(node.id())))) {
             createTopic(cluster);
             for (String phase : List.of(arguments).subList(3, arguments.length)) {
@@ -71,17 +74,17 @@ public final class ZonesBench {
         }
     }
 
-    private static void measure(String phase, ZoneLoad load, Cluster cluster, StoreProcess store, int seconds)
+    private static void measure(String phase, ZoneLoad load, Cluster cluster, Store store, int seconds)
             throws Exception {
         ZoneCounters before = ZoneCounters.of(cluster);
-        store.reset();
+        store.resetRequests();
         load.reset();
         double cpuBefore = MachineCpu.allSeconds();
         TimeUnit.SECONDS.sleep(seconds);
         double cores = (MachineCpu.allSeconds() - cpuBefore) / seconds;
         double gib = load.acknowledgedBytes() / GIB;
         String latencies = load.latencies();
-        StoreProcess.Requests requests = store.requests();
+        Requests requests = store.requests();
         ZoneCounters bytes = ZoneCounters.of(cluster).since(before);
         System.out.printf(
                 Locale.ROOT,
@@ -91,7 +94,7 @@ public final class ZonesBench {
                 cores,
                 latencies);
         double dollars = 0;
-        for (StoreProcess.Line line : requests.lines()) {
+        for (Requests.Line line : requests.lines()) {
             dollars += line.requests() * price(line.kind());
             System.out.printf(
                     Locale.ROOT,

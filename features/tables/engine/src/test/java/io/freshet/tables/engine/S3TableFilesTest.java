@@ -3,11 +3,11 @@ package io.freshet.tables.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.objectstore.testing.S3Server;
 import io.freshet.tables.engine.catalog.CatalogDialect;
 import io.freshet.tables.engine.catalog.CatalogErrors;
 import io.freshet.tables.engine.catalog.ExternalRestServer;
@@ -17,17 +17,12 @@ import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.InputFile;
-import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.auth.AuthenticationType;
-import org.gaul.s3proxy.blobstore.BlobStore;
-import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,18 +36,11 @@ class S3TableFilesTest {
 
     @Test
     void maintenanceAndDropLeaveTablesWithASimilarNameAlone() throws Exception {
-        BlobStore blobs = new TransientNio2BlobStore();
-        blobs.createContainer("lake");
-        S3Proxy s3 = S3Proxy.builder()
-                .blobStore(blobs)
-                .endpoint(URI.create("http://127.0.0.1:0"))
-                .awsAuthentication(AuthenticationType.AWS_V2_OR_V4, "vended", "vended-secret")
-                .build();
-        s3.start();
-        await().until(() -> s3.getState().equals("STARTED"));
+        S3Server s3 = S3Server.start(null);
+        s3.createBucket("lake");
         Map<String, String> rejectedByS3 = Map.of(
                 "s3.endpoint",
-                "http://127.0.0.1:" + s3.getPort(),
+                s3.endpoint().toString(),
                 "s3.path-style-access",
                 "true",
                 "client.region",
@@ -61,9 +49,10 @@ class S3TableFilesTest {
                 "broker",
                 SECRET_KEY,
                 "broker-secret");
-        try (ExternalRestServer server = new ExternalRestServer(CatalogDialect.STANDARD, store, "s3://lake");
+        try (s3;
+                ExternalRestServer server = new ExternalRestServer(CatalogDialect.STANDARD, store, "s3://lake");
                 Warehouse warehouse = server.open(rejectedByS3)) {
-            server.vending = () -> Map.of(ACCESS_KEY, "vended", SECRET_KEY, "vended-secret");
+            server.vending = () -> Map.of(ACCESS_KEY, S3Server.ACCESS_KEY, SECRET_KEY, S3Server.SECRET_KEY);
             PublishedTopic orders = new PublishedTopic("string", "json");
             orders.topic.add(0, "k", "{\"n\": 1}");
             orders.topic.add(0, "k", "not JSON");
@@ -86,11 +75,8 @@ class S3TableFilesTest {
             assertThat(neighbor.exists()).isTrue();
             assertThat(orders.letters(warehouse)).hasSize(1);
 
-            server.vending = () -> Map.of(ACCESS_KEY, "vended", SECRET_KEY, "revoked");
+            server.vending = () -> Map.of(ACCESS_KEY, S3Server.ACCESS_KEY, SECRET_KEY, "revoked");
             assertThat(kindOfFailedRound(orders, warehouse)).isEqualTo(ErrorKind.DENIED);
-        } finally {
-            s3.stop();
-            blobs.close();
         }
     }
 

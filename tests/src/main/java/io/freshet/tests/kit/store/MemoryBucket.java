@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.bench;
+package io.freshet.tests.kit.store;
 
-import io.freshet.tests.bench.StoreRequest.Kind;
+import io.freshet.tests.kit.store.StoreRequest.Kind;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -9,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +30,7 @@ import java.util.regex.Pattern;
  * The S3 requests that a broker sends, on objects in direct memory. It verifies neither signatures nor checksums, and does not escape
  * keys, so it is only for benchmarks. Thread-safe.
  */
-final class MemoryBucket {
+final class MemoryBucket implements Backend.Connection {
     private static final String NONCE = "x-amz-meta-freshet-nonce";
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
 
@@ -34,32 +41,60 @@ final class MemoryBucket {
 
     private record Upload(String nonce, NavigableMap<Integer, ByteBuffer> parts) {}
 
-    record Response(int status, Map<String, String> fields, ByteBuffer body) {
-        static Response of(int status, String text) {
-            return new Response(status, Map.of("etag", "\"0\""), StandardCharsets.UTF_8.encode(text));
-        }
-
-        static Response error(int status, String code) {
-            return of(status, "<Error><Code>" + code + "</Code><Message>" + code + "</Message></Error>");
-        }
-    }
-
-    /** {@code target} is in path style. The bucket keeps {@code body}. */
-    Response handle(Kind kind, URI target, Map<String, String> fields, ByteBuffer body) {
+    @Override
+    public HttpMessage exchange(HttpMessage request, byte[] buffer) throws IOException {
+        ByteBuffer body = readBody(request, buffer);
+        Kind kind =
+                StoreRequest.of(request.method(), request.target(), new byte[0]).kind();
+        URI target = URI.create(request.target());
         String[] path = target.getPath().split("/", 3);
         String key = path.length < 3 ? "" : path[2];
         Map<String, String> query = query(target);
-        String nonce = fields.getOrDefault(NONCE, "");
+        String nonce = request.header(NONCE);
         String uploadId = query.getOrDefault("uploadId", "");
         return switch (kind) {
-            case PUT -> put(key, new Stored(body, nonce, Instant.now()), fields.containsKey("if-none-match"));
-            case GET, HEAD -> get(key, fields.getOrDefault("range", ""));
+            case PUT ->
+                put(
+                        key,
+                        new Stored(body, nonce, Instant.now()),
+                        !request.header("if-none-match").isEmpty());
+            case GET, HEAD -> get(key, request.header("range"));
             case LIST -> list(query);
             case BEGIN -> begin(nonce);
             case PART -> part(uploadId, Integer.parseInt(query.getOrDefault("partNumber", "")), body);
             case COMPLETE -> complete(uploadId, key);
             case DELETE -> delete(uploadId, key, body);
         };
+    }
+
+    /** Removes the SDK's {@code aws-chunked} encoding, if any. */
+    private static ByteBuffer readBody(HttpMessage request, byte[] buffer) throws IOException {
+        ByteBuffer body = ByteBuffer.allocateDirect(Math.toIntExact(request.decodedLength()));
+        OutputStream out = new ByteBufOutputStream(Unpooled.wrappedBuffer(body).clear());
+        if (request.decodedLength() == request.length()) {
+            request.copyBody(request.length(), out, buffer);
+            return body;
+        }
+        int size;
+        while ((size = HttpMessage.chunkSize(HttpMessage.line(request.body()))) > 0) {
+            request.copyBody(size, out, buffer);
+            HttpMessage.line(request.body());
+        }
+        while (!HttpMessage.line(request.body()).isEmpty()) {
+            // A trailer.
+        }
+        return body;
+    }
+
+    private static HttpMessage response(int status, String text) {
+        return response(status, Map.of("etag", "\"0\""), StandardCharsets.UTF_8.encode(text));
+    }
+
+    private static HttpMessage response(int status, Map<String, String> fields, ByteBuffer body) {
+        List<String> headers = new ArrayList<>(List.of("content-length: " + body.remaining()));
+        fields.forEach((name, value) -> headers.add(name + ": " + value));
+        InputStream content = new ByteBufInputStream(Unpooled.wrappedBuffer(body));
+        return new HttpMessage("HTTP/1.1 " + status + " S3", headers, content, body.remaining());
     }
 
     private static Map<String, String> query(URI target) {
@@ -71,26 +106,26 @@ final class MemoryBucket {
         return values;
     }
 
-    private Response put(String key, Stored object, boolean ifAbsent) {
+    private HttpMessage put(String key, Stored object, boolean ifAbsent) {
         if (!ifAbsent) {
             objects.put(key, object);
         } else if (objects.putIfAbsent(key, object) != null) {
-            return Response.error(412, "PreconditionFailed");
+            return HttpMessage.error(412, "PreconditionFailed");
         }
-        return Response.of(200, "");
+        return response(200, "");
     }
 
-    private Response get(String key, String range) {
+    private HttpMessage get(String key, String range) {
         Stored object = objects.get(key);
         if (object == null) {
-            return Response.error(404, "NoSuchKey");
+            return HttpMessage.error(404, "NoSuchKey");
         }
         Map<String, String> fields = new HashMap<>();
         fields.put(NONCE, object.nonce);
         fields.put(
                 "last-modified", DateTimeFormatter.RFC_1123_DATE_TIME.format(object.modified.atZone(ZoneOffset.UTC)));
         if (range.isEmpty()) {
-            return new Response(200, fields, object.bytes.duplicate());
+            return response(200, fields, object.bytes.duplicate());
         }
         int size = object.bytes.limit();
         String[] bounds = range.substring("bytes=".length()).split("-", 2);
@@ -98,13 +133,13 @@ final class MemoryBucket {
         int start = isSuffix ? Math.max(0, size - Integer.parseInt(bounds[1])) : Integer.parseInt(bounds[0]);
         int end = isSuffix || bounds[1].isEmpty() ? size : Math.min(size, Integer.parseInt(bounds[1]) + 1);
         if (start >= end) {
-            return Response.error(416, "InvalidRange");
+            return HttpMessage.error(416, "InvalidRange");
         }
         fields.put("content-range", "bytes " + start + "-" + (end - 1) + "/" + size);
-        return new Response(206, fields, object.bytes.slice(start, end - start));
+        return response(206, fields, object.bytes.slice(start, end - start));
     }
 
-    private Response list(Map<String, String> query) {
+    private HttpMessage list(Map<String, String> query) {
         String prefix = query.getOrDefault("prefix", "");
         String after = query.getOrDefault("continuation-token", query.getOrDefault("start-after", ""));
         int maxKeys = Integer.parseInt(query.getOrDefault("max-keys", "1000"));
@@ -124,49 +159,49 @@ final class MemoryBucket {
                         element("Key", entry.getKey())
                                 + element("Size", entry.getValue().bytes.limit())
                                 + element("LastModified", entry.getValue().modified))));
-        return Response.of(200, xml.append("</ListBucketResult>").toString());
+        return response(200, xml.append("</ListBucketResult>").toString());
     }
 
-    private Response begin(String nonce) {
+    private HttpMessage begin(String nonce) {
         String id = UUID.randomUUID().toString();
         uploads.put(id, new Upload(nonce, new ConcurrentSkipListMap<>()));
-        return Response.of(200, element("InitiateMultipartUploadResult", element("UploadId", id)));
+        return response(200, element("InitiateMultipartUploadResult", element("UploadId", id)));
     }
 
-    private Response part(String uploadId, int number, ByteBuffer body) {
+    private HttpMessage part(String uploadId, int number, ByteBuffer body) {
         Upload upload = uploads.get(uploadId);
         if (upload == null) {
-            return Response.error(404, "NoSuchUpload");
+            return HttpMessage.error(404, "NoSuchUpload");
         }
         upload.parts.put(number, body);
-        return Response.of(200, "");
+        return response(200, "");
     }
 
-    private Response complete(String uploadId, String key) {
+    private HttpMessage complete(String uploadId, String key) {
         Upload upload = uploads.remove(uploadId);
         if (upload == null) {
-            return Response.error(404, "NoSuchUpload");
+            return HttpMessage.error(404, "NoSuchUpload");
         }
         ByteBuffer whole = ByteBuffer.allocateDirect(
                 upload.parts.values().stream().mapToInt(ByteBuffer::limit).sum());
         upload.parts.values().forEach(part -> whole.put(part.duplicate()));
         objects.put(key, new Stored(whole.flip(), upload.nonce, Instant.now()));
-        return Response.of(200, element("CompleteMultipartUploadResult", element("Key", key)));
+        return response(200, element("CompleteMultipartUploadResult", element("Key", key)));
     }
 
-    private Response delete(String uploadId, String key, ByteBuffer body) {
+    private HttpMessage delete(String uploadId, String key, ByteBuffer body) {
         if (key.isEmpty()) {
             KEY.matcher(StandardCharsets.UTF_8.decode(body.duplicate()))
                     .results()
                     .forEach(match -> objects.remove(match.group(1)));
-            return Response.of(200, element("DeleteResult", ""));
+            return response(200, element("DeleteResult", ""));
         }
         if (uploadId.isEmpty()) {
             objects.remove(key);
         } else {
             uploads.remove(uploadId);
         }
-        return Response.of(204, "");
+        return response(204, "");
     }
 
     private static String element(String name, Object content) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.nemesis;
+package io.freshet.tests.kit.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,11 +17,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How a request ends that hangs in the proxy. */
-class FaultProxyIT {
+class HangingRequestIT {
     private static final int TIMEOUT_MS = 20_000;
 
     private ServerSocket store;
-    private FaultProxy proxy;
+    private Store proxy;
     private Socket client;
     private Socket forwarded;
 
@@ -29,13 +29,13 @@ class FaultProxyIT {
     void sendARequestThatHangs() throws IOException {
         store = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         store.setSoTimeout(TIMEOUT_MS);
-        proxy = FaultProxy.start(store.getLocalPort());
-        proxy.set(FaultProxy.Fault.HANGS);
+        proxy = Store.inFrontOf(store.getLocalPort());
+        proxy.inject(Fault.HANGS);
         client = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
         client.getOutputStream().write("GET /key HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
         forwarded = store.accept();
         forwarded.setSoTimeout(TIMEOUT_MS);
-        await().atMost(Duration.ofMillis(TIMEOUT_MS)).until(() -> proxy.spoiled() == 1);
+        await().atMost(Duration.ofMillis(TIMEOUT_MS)).until(() -> proxy.faulted() == 1);
     }
 
     @AfterEach
@@ -56,11 +56,11 @@ class FaultProxyIT {
 
     @Test
     void aRequestWaitsUntilTheFaultEndsAndIsNeverForwarded() throws IOException {
-        proxy.set(FaultProxy.Fault.HANGS);
+        proxy.inject(Fault.HANGS);
         client.setSoTimeout(200);
         assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
 
-        proxy.set(FaultProxy.Fault.NONE);
+        proxy.heal();
 
         client.setSoTimeout(TIMEOUT_MS);
         assertThat(client.getInputStream().read()).isEqualTo(-1);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.bench;
+package io.freshet.tests.kit.store;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -9,9 +9,9 @@ import java.util.Locale;
  *
  * @param prefix the first segment of the key: wal, data, meta or relay; otherwise "other"
  */
-record StoreRequest(Kind kind, String prefix) {
+public record StoreRequest(Kind kind, String prefix) {
     /** What a request is billed as: PUT to COMPLETE and LIST as writes, GET and HEAD as reads, DELETE not at all. */
-    enum Kind {
+    public enum Kind {
         PUT,
         PART,
         BEGIN,
@@ -19,10 +19,14 @@ record StoreRequest(Kind kind, String prefix) {
         LIST,
         GET,
         HEAD,
-        DELETE
+        DELETE;
+
+        public boolean isRead() {
+            return this == GET || this == HEAD;
+        }
     }
 
-    /** @param body of a POST; empty for all others */
+    /** @param body of a batch delete; empty for all others */
     static StoreRequest of(String method, String target, byte[] body) {
         int mark = target.indexOf('?');
         String path = mark < 0 ? target : target.substring(0, mark);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.bench;
+package io.freshet.tests.kit.store;
 
 import java.util.Random;
 
@@ -17,7 +17,7 @@ import java.util.Random;
  * <p>In the model of S3 Express, every request takes 5 ms, 10 ms per MiB, an exponential part with a mean of 2 ms, and 1 ms more
  * across zones. One in 100 takes 100 ms more.
  */
-final class StoreLatency {
+public final class StoreLatency {
     private static final double SLOW_SHARE = 0.01;
     private static final double MIB = 1 << 20;
 
@@ -37,16 +37,16 @@ final class StoreLatency {
     }
 
     /** Nothing is added. */
-    static StoreLatency none() {
+    public static StoreLatency none() {
         return new StoreLatency(Model.NONE, 0);
     }
 
     /** The distribution above; {@code seed} fixes the sequence of draws. */
-    static StoreLatency likeS3(long seed) {
+    public static StoreLatency likeS3(long seed) {
         return new StoreLatency(Model.STANDARD, seed);
     }
 
-    static StoreLatency likeS3Express(long seed, boolean isAcrossZones) {
+    public static StoreLatency likeS3Express(long seed, boolean isAcrossZones) {
         return new StoreLatency(isAcrossZones ? Model.EXPRESS_ACROSS_ZONES : Model.EXPRESS, seed);
     }
 
