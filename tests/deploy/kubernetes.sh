@@ -8,7 +8,7 @@
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
 chart=$root/deploy/helm/freshet
-previous_commit=b51ef58a
+previous_commit=aba9161e
 previous=$root/target/deploy/$previous_commit
 parts=$here/kubernetes
 load=$STATE/load

@@ -105,8 +105,12 @@ abstract class ReleasedDataContract {
         settings.put("log.retention.ms", "-1");
         settings.put("offsets.retention.minutes", Integer.toString(Integer.MAX_VALUE));
         server = SmallServer.start(place.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
-        clients = new Clients(server.bootstrap());
+        clients = new Clients(plaintextAddress());
         admin = clients.admin();
+    }
+
+    String plaintextAddress() {
+        return server.bootstrap().split(",", 2)[0];
     }
 
     @AfterAll
@@ -274,7 +278,13 @@ abstract class ReleasedDataContract {
 
     /** Returns the values of all records that are visible at the isolation level. */
     List<String> read(String topic, String isolationLevel) {
-        List<String> values = new ArrayList<>();
+        return readByPartition(clients, topic, isolationLevel).values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    static Map<Integer, List<String>> readByPartition(Clients clients, String topic, String isolationLevel) {
+        Map<Integer, List<String>> values = new HashMap<>();
         try (KafkaConsumer<byte[], byte[]> consumer =
                 clients.consumer(Map.of("isolation.level", isolationLevel, "fetch.max.wait.ms", "50"))) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
@@ -283,7 +293,9 @@ abstract class ReleasedDataContract {
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
             while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(new String(record.value(), UTF_8)));
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> values.computeIfAbsent(record.partition(), partition -> new ArrayList<>())
+                                .add(new String(record.value(), UTF_8)));
             }
         }
         return values;

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.tests.nemesis.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class RollingUpgradeST {
     private static final String FEATURE = "freshet.version";
-    private static final short NEW_LEVEL = 5;
+    private static final short NEW_LEVEL = FreshetVersion.SUPPORTED.newest();
 
     private static final int NODES = 4;
 
@@ -62,8 +64,9 @@ class RollingUpgradeST {
             loaded.awaitProgress("started the released version");
             loaded.awaitTable();
 
+            short releasedLevel = level(cluster);
             upgradeAndRollBackOneNode(cluster, loaded, released.distribution());
-            upgradeAllNodes(cluster, loaded);
+            upgradeAllNodes(cluster, loaded, releasedLevel);
             enableExpressWal(cluster, loaded);
 
             loaded.awaitTable();
@@ -88,28 +91,32 @@ class RollingUpgradeST {
         loaded.replace(1, released);
     }
 
-    private static void upgradeAllNodes(Cluster cluster, LoadedCluster loaded) throws Exception {
+    /** If this version adds no feature level, the rejected level is unknown to all nodes, and the last step changes nothing. */
+    private void upgradeAllNodes(Cluster cluster, LoadedCluster loaded, short releasedLevel) throws Exception {
         for (int id : cluster.voters()) {
-            loaded.replace(id, FreshetProcess.distribution());
+            upgradeAndAddExpressWal(cluster, loaded, id);
         }
-        assertThatThrownBy(() -> raiseLevel(cluster)).hasCauseInstanceOf(InvalidUpdateVersionException.class);
+        assertThatThrownBy(() -> raiseLevel(cluster, (short) (releasedLevel + 1)))
+                .hasCauseInstanceOf(InvalidUpdateVersionException.class);
         loaded.killAndRestart(NODES);
-        loaded.replace(NODES, FreshetProcess.distribution());
-        raiseLevel(cluster);
+        upgradeAndAddExpressWal(cluster, loaded, NODES);
+        assertThat(level(cluster)).isEqualTo(releasedLevel);
+        raiseLevel(cluster, NEW_LEVEL);
         loaded.awaitProgress("raised " + FEATURE);
     }
 
-    private void enableExpressWal(Cluster cluster, LoadedCluster loaded) throws Exception {
+    private void upgradeAndAddExpressWal(Cluster cluster, LoadedCluster loaded, int id) throws Exception {
         List<String> stores = new ArrayList<>();
         for (String name : List.of("express-a", "express-b", "express-c")) {
-            stores.add(Files.createDirectory(directory.resolve(name)).toUri().toString());
+            stores.add(Files.createDirectories(directory.resolve(name)).toUri().toString());
         }
         String settings = "\nwal.lanes=s3,express\nwal.express.puts.per.second=10\nwal.express.uris="
                 + String.join(",", stores) + "\n";
-        for (int id : cluster.ids()) {
-            Files.writeString(cluster.propertiesFile(id), settings, StandardOpenOption.APPEND);
-            loaded.replace(id, FreshetProcess.distribution());
-        }
+        Files.writeString(cluster.propertiesFile(id), settings, StandardOpenOption.APPEND);
+        loaded.replace(id, FreshetProcess.distribution());
+    }
+
+    private static void enableExpressWal(Cluster cluster, LoadedCluster loaded) throws Exception {
         try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
             admin.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.TOPIC, LoadedCluster.CHECKED_TOPIC),
@@ -127,10 +134,17 @@ class RollingUpgradeST {
         assertThat(logs).contains("Ended the express WAL");
     }
 
-    private static void raiseLevel(Cluster cluster) throws Exception {
+    private static short level(Cluster cluster) throws Exception {
+        try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
+            var features = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
+            return Objects.requireNonNull(features.get(FEATURE)).maxVersionLevel();
+        }
+    }
+
+    private static void raiseLevel(Cluster cluster, short level) throws Exception {
         try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
             admin.updateFeatures(
-                            Map.of(FEATURE, new FeatureUpdate(NEW_LEVEL, FeatureUpdate.UpgradeType.UPGRADE)),
+                            Map.of(FEATURE, new FeatureUpdate(level, FeatureUpdate.UpgradeType.UPGRADE)),
                             new UpdateFeaturesOptions())
                     .all()
                     .get();

@@ -3,6 +3,7 @@ package io.freshet.tests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.tests.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,14 +35,11 @@ final class Operations implements AutoCloseable {
             journal.disturb("upgrade " + id, () -> {
                 site.cluster().stop(id);
                 site.cluster().install(id, FreshetProcess.distribution());
-                // The previous release lacks this key. With the default, the cache would grow throughout the run.
-                Files.writeString(
-                        site.cluster().propertiesFile(id), "\ncache.index.bytes=1048576\n", StandardOpenOption.APPEND);
                 site.start(List.of(id));
                 load.awaitProgress();
             });
         }
-        site.run("kafka-features.sh KAFKA upgrade --feature freshet.version=5");
+        site.run("kafka-features.sh KAFKA upgrade --feature freshet.version=" + FreshetVersion.SUPPORTED.newest());
         site.run(
                 "kafka-configs.sh KAFKA --entity-type brokers --entity-default --alter --add-config undo.retention.ms=300000");
         backup = site.spawn("backup", site.command(FreshetProcess.distribution(), backupCommand() + " --follow"));

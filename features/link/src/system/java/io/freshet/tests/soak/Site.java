@@ -43,6 +43,7 @@ record Site(Path directory, Cluster cluster, Stores stores, Security security) i
             wal.s3.puts.per.second=2
             cache.tail.bytes=83886080
             cache.block.bytes=33554432
+            cache.index.bytes=1048576
             storage.upload.bytes=8388608
             storage.upload.interval.ms=15000
             log.retention.check.interval.ms=30000
