@@ -29,6 +29,8 @@ import io.freshet.http.WebRoutes;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.wal.s3.WalExtent;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -127,18 +129,25 @@ class ArchitectureTest {
     }
 
     @Test
-    void featuresSeeTheBrokerThroughTheirInterface() {
-        Set<JavaClass> visible = FeatureInterface.types(PRODUCT);
-        assertThat(PRODUCT.that(FEATURES_IN_BROKER).stream()
-                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                        .map(use -> use.getTargetClass().getBaseComponentType())
-                        .filter(ModuleGraph.isIn("broker"))
-                        .filter(type -> !visible.contains(type))
-                        .map(JavaClass::getName)
-                        .distinct()
-                        .sorted())
-                .as("broker classes that a feature uses, but that FeatureDefinition does not expose")
-                .isEmpty();
+    void featuresUseExactlyTheListedBrokerTypes() throws IOException {
+        Path list = Path.of("..", "features", "broker-types.txt");
+        List<String> listed = Files.readAllLines(list).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        List<String> used = PRODUCT.that(FEATURES_IN_BROKER).stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .map(use -> use.getTargetClass().getBaseComponentType())
+                .filter(ModuleGraph.isIn("broker"))
+                .map(type -> type.getName().replaceFirst("\\$.*", ""))
+                .distinct()
+                .sorted()
+                .toList();
+        assertThat(used)
+                .as("features may use only the broker types in %s", list)
+                .isSubsetOf(listed);
+        assertThat(listed)
+                .as("remove the types that no feature uses from %s", list)
+                .isSubsetOf(used);
     }
 
     @Test
