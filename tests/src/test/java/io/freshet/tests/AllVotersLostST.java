@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,10 +76,10 @@ class AllVotersLostST {
                     new Clients(cluster.bootstrap(), authentication(certificates, "SCRAM-SHA-256", SCRAM, "app"));
             setUp(operator, application);
             awaitRows(cluster, s3, superUser, ROWS);
-            DurableWriters writers = DurableWriters.start(
-                    application, DurableWriters.partitionsOf("app-orders", 6), 2, 1, Duration.ofMillis(20));
-            try (TransactionalWriters transactions =
-                    TransactionalWriters.start(application, DurableWriters.partitionsOf("app-payments", 3), 2)) {
+            Workload writers =
+                    application.workload("app-orders", 6).producers(2, 100).start();
+            try (Workload transactions =
+                    application.workload("app-payments", 3).transactors(2).start()) {
                 writers.awaitProgress();
                 transactions.awaitProgress();
 
@@ -107,11 +108,11 @@ class AllVotersLostST {
                 assertThat(describe(operator)).isEqualTo(before);
                 writers.awaitProgress();
                 transactions.awaitProgress();
-                transactions.finishAndVerify();
+                transactions.verify();
             } finally {
-                writers.finish();
+                writers.stop();
             }
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(read(application, "app-last")).isEqualTo(1);
             assertThatThrownBy(() -> application.createTopic("other", 1, Map.of()))
                     .hasCauseInstanceOf(TopicAuthorizationException.class);

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -55,8 +56,7 @@ class AutoFormatST {
         Clients clients = new Clients("localhost:" + firstPort);
         eventually(() -> assertThat(status(BROKER, "readyz")).isEqualTo(200));
         clients.createTopic("orders", 2, Map.of());
-        DurableWriters writers =
-                DurableWriters.start(clients, DurableWriters.partitionsOf("orders", 2), 1, 1, Duration.ofMillis(50));
+        Workload writers = clients.workload("orders", 2).producers(1, 20).start();
         try (Admin admin = clients.admin()) {
             writers.awaitProgress();
             String clusterId = admin.describeCluster().clusterId().get();
@@ -98,9 +98,9 @@ class AutoFormatST {
             assertThat(admin.describeCluster().clusterId().get()).isEqualTo(clusterId);
             writers.awaitProgress();
         } finally {
-            writers.finish();
+            writers.stop();
         }
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     private void start(int id, boolean mayRestore) throws IOException {

@@ -15,6 +15,7 @@ import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Verdicts;
 import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -74,10 +75,15 @@ class BackupST {
                 Cluster cluster = Cluster.start(
                         FreshetProcess.distribution(), directory.resolve("nodes"), 3, settings, Map.of())) {
             Path history = directory.resolve("history.jsonl");
-            Workload.Options options = new Workload.Options(
-                    cluster.bootstrap(), TOPIC, PARTITIONS, (short) 3, Map.of(), 400, 3, 3, 2, 10, seed, List.of());
+            WorkloadOptions options = Workload.mixed(cluster.bootstrap(), TOPIC, PARTITIONS)
+                    .topics(3, Map.of())
+                    .producers(3, 400)
+                    .consumers(3)
+                    .transactors(2)
+                    .lifeSeconds(10)
+                    .seed(seed);
             long startMs;
-            try (Workload workload = Workload.start(options, history)) {
+            try (Workload workload = options.start(history)) {
                 startMs = System.currentTimeMillis();
                 backUpWithKills(s3, bucket);
                 assertThat(workload.finish(Duration.ofSeconds(60))).isEmpty();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,11 +43,14 @@ class BlockWalFaultIT {
     void theLaneComesBackAndNothingAcknowledgedIsLost(FaultyDevices.Fault fault) throws Exception {
         FaultyDevices devices = new FaultyDevices();
         int port = FreshetProcess.freePort();
-        DurableWriters writers;
+        Workload writers;
         try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
-            writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
+            writers = clients.workload("survivors", PARTITIONS)
+                    .producers(3)
+                    .seed(seed)
+                    .start();
             int rounds = fault == FaultyDevices.Fault.TORN ? 2 : 1;
             for (int round = 0; round < rounds; round++) {
                 writers.awaitProgress();
@@ -63,7 +67,7 @@ class BlockWalFaultIT {
         try (SmallServer again =
                 SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(again.hasFailed()).isFalse();
         }
     }
@@ -104,11 +108,14 @@ class BlockWalFaultIT {
     void aFaultThatOutlivesTheServerIsRecoveredFromByTheNextStart() throws Exception {
         FaultyDevices devices = new FaultyDevices();
         int port = FreshetProcess.freePort();
-        DurableWriters writers;
+        Workload writers;
         try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
-            writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
+            writers = clients.workload("survivors", PARTITIONS)
+                    .producers(3)
+                    .seed(seed)
+                    .start();
             writers.awaitProgress();
             devices.set(FaultyDevices.Fault.FLUSH_FAILED);
             await().until(() -> devices.failures() > 0);
@@ -117,7 +124,7 @@ class BlockWalFaultIT {
                 SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             assertThat(again.hasFailed()).isFalse();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 }

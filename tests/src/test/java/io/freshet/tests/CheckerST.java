@@ -115,21 +115,14 @@ class CheckerST {
                                 "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                 "1000"),
                         credentials);
-                Workload workload = Workload.start(
-                        new Workload.Options(
-                                cluster.bootstrap(),
-                                "checked",
-                                4,
-                                (short) brokers,
-                                Map.of(),
-                                400,
-                                3,
-                                3,
-                                2,
-                                10,
-                                seed,
-                                List.of()),
-                        history)) {
+                Workload workload = Workload.mixed(cluster.bootstrap(), "checked", 4)
+                        .topics(brokers, Map.of())
+                        .producers(3, 400)
+                        .consumers(3)
+                        .transactors(2)
+                        .lifeSeconds(10)
+                        .seed(seed)
+                        .start(history)) {
             Nemesis nemesis = new Nemesis(cluster, store, workload.availability(), seed, kinds, System.out);
             List<String> problems = new ArrayList<>(nemesis.run(Duration.ofSeconds(seconds)));
             problems.addAll(workload.finish(Duration.ofSeconds(60)));

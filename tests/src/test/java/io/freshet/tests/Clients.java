@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -52,6 +55,15 @@ public final class Clients {
                 "100"); // a consumer that closes or changes its assignment waits for its last fetch
         all.putAll(settings);
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** A steady workload on the first {@code partitions} of an existing topic. */
+    public WorkloadOptions workload(String topic, int partitions) {
+        return workload(Workload.partitionsOf(topic, partitions));
+    }
+
+    public WorkloadOptions workload(List<TopicPartition> partitions) {
+        return Workload.steady(shared, partitions);
     }
 
     public void createTopic(String name, int partitions, Map<String, String> configs)

@@ -4,6 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.nemesis.FakeClocks;
+import io.freshet.tests.workload.Prober;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -53,9 +56,10 @@ class ClockST {
                     .filter(id -> id != controller)
                     .toList();
             List<TopicPartition> partitions = cluster.createTopic("timeless", PARTITIONS);
-            DurableWriters writers = DurableWriters.start(cluster.clients(), partitions, 3, 1, Duration.ofMillis(25));
+            Workload writers =
+                    cluster.clients().workload(partitions).producers(3, 120).start();
             writers.awaitProgress();
-            try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+            try (Prober probe = writers.probe()) {
                 jump(probe, others.get(0), Duration.ofHours(11));
                 killAndStart(others.get(0));
                 jump(probe, others.get(1), Duration.ofMinutes(-50));
@@ -68,19 +72,19 @@ class ClockST {
             }
             cluster.awaitWhole();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         } finally {
             cluster.close();
         }
     }
 
-    private void jump(WriteProbe probe, int id, Duration ahead) throws Exception {
-        List<Integer> all = probe.partitions();
+    private void jump(Prober probe, int id, Duration ahead) throws Exception {
+        List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
         List<List<Integer>> leadersBefore = leaders();
-        long acknowledgedBefore = probe.acknowledged();
+        long acknowledgedBefore = probe.acknowledgements().count();
         clocks.set(id, ahead);
         LockSupport.parkNanos(Duration.ofMillis(1_500).toNanos()); // by now the process has looked at its file
-        long jumpedNanos = probe.mark();
+        long jumpedNanos = probe.acknowledgements().mark();
         probe.acknowledgements().awaitAll(all);
         long worstMs = probe.acknowledgements().worstMs(all, jumpedNanos);
         LockSupport.parkNanos(AFTERWARDS.toNanos());
@@ -90,7 +94,7 @@ class ClockST {
                 id,
                 ahead,
                 worstMs,
-                probe.acknowledged() - acknowledgedBefore,
+                probe.acknowledgements().count() - acknowledgedBefore,
                 lastTime(id),
                 Instant.now(),
                 probe.rejections());

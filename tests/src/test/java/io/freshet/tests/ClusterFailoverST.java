@@ -4,6 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
+import io.freshet.tests.workload.Prober;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -82,9 +85,10 @@ class ClusterFailoverST {
         String topic = "thousand";
         List<TopicPartition> all = cluster.createTopicOn(topic, 1_000, victim);
         List<Integer> led = all.stream().map(TopicPartition::partition).toList();
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), all)) {
+        try (Workload workload = cluster.clients().workload(all).start();
+                Prober probe = workload.probe()) {
             probe.acknowledgements().awaitAll(led);
-            long killedNanos = probe.mark();
+            long killedNanos = probe.acknowledgements().mark();
             cluster.nodes().kill(victim);
             long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -108,9 +112,17 @@ class ClusterFailoverST {
     @Test
     void transactionsAreAllOrNothingWhenTheirCoordinatorDies(TestInfo test) throws Exception {
         List<TopicPartition> partitions = cluster.createTopic("accounts", 6);
-        TransactionalWriters writers = TransactionalWriters.start(cluster.clients(), partitions, WRITERS);
+        Workload writers =
+                cluster.clients().workload(partitions).transactors(WRITERS).start();
         writers.awaitProgress();
-        int coordinator = writers.coordinator();
+        int coordinator;
+        try (Admin admin = cluster.clients().admin()) {
+            String id = writers.transactionalId(0);
+            coordinator = admin.describeTransactions(List.of(id))
+                    .description(id)
+                    .get()
+                    .coordinatorId();
+        }
         long killedNanos = System.nanoTime();
         cluster.nodes().kill(coordinator);
         writers.awaitProgress();
@@ -121,7 +133,7 @@ class ClusterFailoverST {
                 ClusterOnS3.msSince(killedNanos));
         restart(List.of(coordinator));
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     @Test
@@ -153,17 +165,17 @@ class ClusterFailoverST {
     void aStoppedBrokerAcknowledgesNothingAndThenRecoversAutomatically(TestInfo test) throws Exception {
         int victim = otherThanController();
         List<TopicPartition> partitions = cluster.createTopicOn("stopped", 4, victim);
-        DurableWriters writers = startWriters(partitions);
+        Workload writers = startWriters(partitions);
         List<Integer> led = partitions.stream().map(TopicPartition::partition).toList();
         writers.awaitProgress();
         try (KafkaProducer<byte[], byte[]> stubborn = stubbornProducer();
-                WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+                Prober probe = writers.probe()) {
             for (TopicPartition partition : partitions) {
                 stubborn.send(record(partition)).get();
             }
             probe.acknowledgements().awaitAll(led);
             cluster.nodes().pause(victim);
-            long stoppedNanos = probe.mark();
+            long stoppedNanos = probe.acknowledgements().mark();
             List<Future<RecordMetadata>> late = new ArrayList<>();
             partitions.forEach(partition -> late.add(stubborn.send(record(partition))));
             long detectedMs = cluster.awaitFenced(List.of(victim), stoppedNanos);
@@ -193,17 +205,18 @@ class ClusterFailoverST {
             assertThat(probe.finalErrors()).isEmpty();
         }
         List<TopicPartition> again = cluster.createTopicOn("again", 1, victim);
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), again)) {
+        try (Workload workload = cluster.clients().workload(again).start();
+                Prober probe = workload.probe()) {
             probe.acknowledgements().awaitAll(List.of(0));
         }
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     @Test
     void withoutAMajorityTheSurvivorKeepsItsPartitions(TestInfo test) throws Exception {
         List<TopicPartition> partitions = cluster.createTopic("minority", 12);
-        DurableWriters writers = startWriters(partitions);
+        Workload writers = startWriters(partitions);
         writers.awaitProgress();
         int survivor = otherThanController();
         List<Integer> dead =
@@ -211,18 +224,18 @@ class ClusterFailoverST {
         List<Integer> survivors = cluster.led("minority", List.of(survivor));
         List<TopicPartition> probed =
                 survivors.stream().map(id -> new TopicPartition("minority", id)).toList();
-        try (WriteProbe probe = WriteProbe.start(new Clients(cluster.nodes().bootstrap()), probed)) {
+        try (Prober probe = writers.probe(probed)) {
             probe.acknowledgements().awaitAll(survivors);
             long killedNanos = System.nanoTime();
             dead.forEach(cluster.nodes()::kill);
-            long atKill = probe.acknowledged();
+            long atKill = probe.acknowledgements().count();
             LockSupport.parkNanos(Duration.ofMillis(2 * SESSION_MS).toNanos());
-            long atExpiry = probe.acknowledged();
-            probe.mark();
+            long atExpiry = probe.acknowledgements().count();
+            probe.acknowledgements().mark();
             probe.acknowledgements().awaitAll(survivors);
-            long after = probe.acknowledged();
+            long after = probe.acknowledgements().count();
             long restartedNanos = System.nanoTime();
-            writers.acknowledgements().reset();
+            writers.acknowledgements().mark();
             dead.forEach(cluster.nodes()::start);
             List<Integer> all =
                     partitions.stream().map(TopicPartition::partition).toList();
@@ -246,7 +259,7 @@ class ClusterFailoverST {
         }
         cluster.awaitWhole();
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     @Test
@@ -255,18 +268,18 @@ class ClusterFailoverST {
         Duration outage = Duration.ofSeconds(Integer.getInteger("freshet.outage.seconds", 10));
         List<TopicPartition> partitions = cluster.createTopic("storeless", 12);
         List<Integer> all = partitions.stream().map(TopicPartition::partition).toList();
-        DurableWriters writers = startWriters(partitions);
+        Workload writers = startWriters(partitions);
         writers.awaitProgress();
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+        try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(all);
             cluster.s3().stop();
             long goneNanos = System.nanoTime();
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-            long atFirst = probe.acknowledged();
+            long atFirst = probe.acknowledgements().count();
             LockSupport.parkNanos(outage.toNanos());
-            long meanwhile = probe.acknowledged() - atFirst;
-            long backNanos = probe.mark();
-            writers.acknowledgements().reset();
+            long meanwhile = probe.acknowledgements().count() - atFirst;
+            long backNanos = probe.acknowledgements().mark();
+            writers.acknowledgements().mark();
             cluster.s3().restart();
             probe.acknowledgements().awaitAll(all);
             writers.acknowledgements().awaitAll(all);
@@ -284,28 +297,31 @@ class ClusterFailoverST {
         }
         cluster.awaitWhole();
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
-    private static DurableWriters startWriters(List<TopicPartition> partitions) {
-        return DurableWriters.start(cluster.clients(), partitions, WRITERS, 1, Duration.ofMillis(25));
+    private static Workload startWriters(List<TopicPartition> partitions) throws Exception {
+        return cluster.clients()
+                .workload(partitions)
+                .producers(WRITERS, WRITERS * 40)
+                .start();
     }
 
     private static void killUnderLoad(TestInfo test, int partitionCount, int victim, long detectionBoundMs)
             throws Exception {
         String topic = "killed-" + victim + "-" + System.nanoTime();
         List<TopicPartition> partitions = cluster.createTopic(topic, partitionCount);
-        DurableWriters writers = startWriters(partitions);
+        Workload writers = startWriters(partitions);
         writers.awaitProgress();
         List<Integer> led = cluster.led(topic, List.of(victim));
         List<Integer> others = partitions.stream()
                 .map(TopicPartition::partition)
                 .filter(id -> !led.contains(id))
                 .toList();
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+        try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
-            long killedNanos = probe.mark();
-            writers.acknowledgements().reset();
+            long killedNanos = probe.acknowledgements().mark();
+            writers.acknowledgements().mark();
             cluster.nodes().kill(victim);
             long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -331,7 +347,7 @@ class ClusterFailoverST {
         }
         restart(List.of(victim));
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     private static void restart(List<Integer> ids) throws Exception {
@@ -354,7 +370,7 @@ class ClusterFailoverST {
     }
 
     private static ProducerRecord<byte[], byte[]> record(TopicPartition partition) {
-        byte[] value = DurableWriters.unnamedValue();
+        byte[] value = new byte[1];
         return new ProducerRecord<>(partition.topic(), partition.partition(), null, value);
     }
 

@@ -9,6 +9,7 @@ import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.workload.Workload;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -76,8 +77,11 @@ class ClusterHealthIT {
                     LocalZones.NONE,
                     node -> Map.of("storage.uri", node.id() == 3 ? proxied : s3.uri()))) {
                 cluster.createTopic("orders", 2, 3);
-                DurableWriters writers = DurableWriters.start(
-                        new Clients(cluster.bootstrap()), DurableWriters.partitionsOf("orders", 2), 2, 34);
+                Workload writers = new Clients(cluster.bootstrap())
+                        .workload("orders", 2)
+                        .producers(2)
+                        .seed(34)
+                        .start();
                 writers.awaitProgress();
                 BrokerServer isolated = cluster.server(3);
                 assertThat(get(isolated, "/api/cluster")).doesNotContain("cannot fail over");
@@ -105,7 +109,7 @@ class ClusterHealthIT {
                     assertThat(cluster.leader("orders", 0)).isEqualTo(3);
                 });
                 writers.awaitProgress();
-                writers.finishAndVerify();
+                writers.verify();
             }
         }
     }
@@ -129,8 +133,11 @@ class ClusterHealthIT {
                                 direct + "&prefix=a," + faulty + "&prefix=b," + faulty + "&prefix=c");
                     })) {
                 cluster.createTopic("orders", 2, 3);
-                DurableWriters writers = DurableWriters.start(
-                        new Clients(cluster.bootstrap()), DurableWriters.partitionsOf("orders", 2), 2, 34);
+                Workload writers = new Clients(cluster.bootstrap())
+                        .workload("orders", 2)
+                        .producers(2)
+                        .seed(34)
+                        .start();
                 writers.awaitProgress();
 
                 proxy.inject(Fault.HANGS);
@@ -144,7 +151,7 @@ class ClusterHealthIT {
                                         .hasSize(2)
                                         .isSubsetOf(1, 2));
                 writers.awaitProgress();
-                writers.finishAndVerify();
+                writers.verify();
             }
         }
     }

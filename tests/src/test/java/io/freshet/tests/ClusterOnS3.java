@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class ClusterOnS3 implements AutoCloseable {
         admin.createTopics(List.of(new NewTopic(name, partitions, (short) 3)))
                 .all()
                 .get();
-        return DurableWriters.partitionsOf(name, partitions);
+        return Workload.partitionsOf(name, partitions);
     }
 
     /** Makes a topic that one broker leads alone. */
@@ -122,7 +123,7 @@ final class ClusterOnS3 implements AutoCloseable {
             assignments.put(i, replicas);
         }
         admin.createTopics(List.of(new NewTopic(name, assignments))).all().get();
-        return DurableWriters.partitionsOf(name, partitions);
+        return Workload.partitionsOf(name, partitions);
     }
 
     /** Partitions of a topic that one of {@code brokers} leads. */

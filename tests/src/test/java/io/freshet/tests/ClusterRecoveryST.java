@@ -4,6 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
+import io.freshet.tests.workload.Prober;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,12 +47,12 @@ class ClusterRecoveryST {
 
     private static void killAtOnce(ClusterOnS3 cluster, List<Integer> dead) throws Exception {
         List<TopicPartition> partitions = cluster.createTopic("five", 100);
-        DurableWriters writers = startWriters(cluster, partitions);
+        Workload writers = startWriters(cluster, partitions);
         writers.awaitProgress();
         List<Integer> led = cluster.led("five", dead);
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+        try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
-            long killedNanos = probe.mark();
+            long killedNanos = probe.acknowledgements().mark();
             dead.forEach(cluster.nodes()::kill);
             long detectedMs = cluster.awaitFenced(dead, killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -65,7 +67,7 @@ class ClusterRecoveryST {
             assertThat(probe.finalErrors()).isEmpty();
         }
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
         assertThat(cluster.fenced()).containsExactlyInAnyOrderElementsOf(dead);
     }
 
@@ -76,7 +78,7 @@ class ClusterRecoveryST {
     @LongRun
     void brokersFindTheNextControllerWhenOneIsStopped() throws Exception {
         try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
-            DurableWriters writers = startWriters(cluster, cluster.createTopic("stopped", 20));
+            Workload writers = startWriters(cluster, cluster.createTopic("stopped", 20));
             writers.awaitProgress();
             int controller = cluster.controller();
             long stoppedNanos = System.nanoTime();
@@ -88,7 +90,7 @@ class ClusterRecoveryST {
             cluster.nodes().resume(controller);
             cluster.awaitWhole();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 
@@ -98,7 +100,7 @@ class ClusterRecoveryST {
         try (ClusterOnS3 cluster = ClusterOnS3.start(
                 directory, 3, Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "67108864"))) {
             List<TopicPartition> partitions = cluster.createTopic("block", 12);
-            DurableWriters writers = startWriters(cluster, partitions);
+            Workload writers = startWriters(cluster, partitions);
             writers.awaitProgress();
             int controller = cluster.nodes().controller().orElseThrow();
             int victim = cluster.nodes().ids().stream()
@@ -110,10 +112,10 @@ class ClusterRecoveryST {
                     .map(TopicPartition::partition)
                     .filter(id -> !led.contains(id))
                     .toList();
-            try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+            try (Prober probe = writers.probe()) {
                 probe.acknowledgements().awaitAll(led);
                 cluster.nodes().kill(victim);
-                long killedNanos = probe.mark();
+                long killedNanos = probe.acknowledgements().mark();
                 long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
                 probe.acknowledgements().awaitAll(others);
                 LockSupport.parkNanos(Duration.ofMillis(SESSION_MS).toNanos());
@@ -137,7 +139,7 @@ class ClusterRecoveryST {
             }
             assertThat(cluster.led("block", List.of(victim))).containsExactlyInAnyOrderElementsOf(led);
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 
@@ -150,21 +152,21 @@ class ClusterRecoveryST {
                 "wal.takeover.path", directory.resolve("shared-{broker}.wal").toString());
         try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 3, settings)) {
             List<TopicPartition> partitions = cluster.createTopic("shared", 12);
-            DurableWriters writers = startWriters(cluster, partitions);
+            Workload writers = startWriters(cluster, partitions);
             writers.awaitProgress();
             int controller = cluster.nodes().controller().orElseThrow();
             int victim = controller % 3 + 1;
             List<Integer> led = cluster.led("shared", List.of(victim));
             assertThat(led).isNotEmpty();
-            try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+            try (Prober probe = writers.probe()) {
                 probe.acknowledgements().awaitAll(led);
                 cluster.nodes().pause(victim);
-                cluster.awaitFenced(List.of(victim), probe.mark());
+                cluster.awaitFenced(List.of(victim), probe.acknowledgements().mark());
                 LockSupport.parkNanos(Duration.ofMillis(2 * SESSION_MS).toNanos());
                 assertThat(led)
                         .as("a stopped process still holds the lock of its WAL")
                         .noneMatch(probe.acknowledgements()::isSeen);
-                long killedNanos = probe.mark();
+                long killedNanos = probe.acknowledgements().mark();
                 cluster.nodes().kill(victim);
                 probe.acknowledgements().awaitAll(led);
                 System.out.printf(
@@ -180,11 +182,11 @@ class ClusterRecoveryST {
             cluster.nodes().start(victim);
             cluster.awaitWhole();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 
-    private static DurableWriters startWriters(ClusterOnS3 cluster, List<TopicPartition> partitions) {
-        return DurableWriters.start(cluster.clients(), partitions, 3, 1, Duration.ofMillis(5));
+    private static Workload startWriters(ClusterOnS3 cluster, List<TopicPartition> partitions) throws Exception {
+        return cluster.clients().workload(partitions).producers(3, 600).start();
     }
 }

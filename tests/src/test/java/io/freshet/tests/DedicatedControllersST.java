@@ -8,6 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.record.OmittedRecord;
 import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -77,10 +78,14 @@ class DedicatedControllersST {
             Files.writeString(orphan, "of an upload that was never committed");
             createTopic(admin, "kept", PARTITIONS, Map.of());
             createTopic(admin, "expiring", EXPIRING, Map.of("retention.ms", "2000"));
-            DurableWriters writers = DurableWriters.start(
-                    clients, DurableWriters.partitionsOf("kept", PARTITIONS), 3, SEED, Duration.ofMillis(4));
-            DurableWriters expiring = DurableWriters.start(
-                    clients, DurableWriters.partitionsOf("expiring", EXPIRING), 1, SEED, Duration.ofMillis(10));
+            Workload writers = clients.workload("kept", PARTITIONS)
+                    .producers(3, 750)
+                    .seed(SEED)
+                    .start();
+            Workload expiring = clients.workload("expiring", EXPIRING)
+                    .producers(1, 100)
+                    .seed(SEED)
+                    .start();
             writers.awaitProgress();
             List<Integer> all = cluster.brokerIds();
             for (int round = 0; round < 5; round++) {
@@ -112,12 +117,12 @@ class DedicatedControllersST {
             awaitCounter(cluster, "freshet_storage_reaper_deleted_total");
             awaitCounter(cluster, "freshet_retention_segments_total");
             expiring.awaitProgress();
-            expiring.finish();
+            expiring.stop();
             await("the orphan is swept")
                     .atMost(Duration.ofSeconds(240))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> !Files.exists(orphan));
-            writers.finishAndVerify();
+            writers.verify();
             awaitClean(cluster);
             sizes(cluster);
             for (int id : cluster.ids()) {

@@ -4,8 +4,6 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.checker.Checker;
-import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.WalStoreGroup;
@@ -19,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -52,7 +49,7 @@ class ExpressWalST {
             awaitWrites(workload);
             awaitCommit(workload);
 
-            assertNoAnomaly(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
             assertThat(logs(cluster)).contains("Ended the express WAL");
         }
     }
@@ -82,7 +79,7 @@ class ExpressWalST {
             stores.get(1).restart();
             awaitWrites(workload);
 
-            assertNoAnomaly(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
         }
     }
 
@@ -98,7 +95,7 @@ class ExpressWalST {
             cluster.kill(victim);
             awaitWrites(workload);
 
-            assertNoAnomaly(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
             try (Stream<Path> files = Files.walk(stores.get(0).bucket().resolve("wal/" + victim))) {
                 assertThat(files.filter(Files::isRegularFile)).as("the fence").isNotEmpty();
             }
@@ -131,7 +128,7 @@ class ExpressWalST {
             cluster.kill(otherThanController(cluster));
             awaitWrites(workload);
 
-            assertNoAnomaly(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
         }
     }
 
@@ -159,25 +156,11 @@ class ExpressWalST {
 
     /** The clients do not crash. */
     private Workload start(Cluster cluster) throws Exception {
-        return Workload.start(
-                new Workload.Options(
-                        cluster.bootstrap(),
-                        "checked",
-                        PARTITIONS,
-                        (short) 1,
-                        Map.of(),
-                        100,
-                        2,
-                        1,
-                        1,
-                        1e6,
-                        1,
-                        List.of()),
-                history());
-    }
-
-    private Path history() {
-        return directory.resolve("history.jsonl");
+        return Workload.mixed(cluster.bootstrap(), "checked", PARTITIONS)
+                .producers(2, 100)
+                .consumers(1)
+                .transactors(1)
+                .start(directory.resolve("history.jsonl"));
     }
 
     private static int otherThanController(Cluster cluster) {
@@ -193,14 +176,6 @@ class ExpressWalST {
     private static void awaitCommit(Workload workload) {
         long before = workload.commits();
         await().atMost(TIMEOUT).until(() -> workload.commits() > before);
-    }
-
-    private void assertNoAnomaly(Workload workload) throws Exception {
-        assertThat(workload.finish(TIMEOUT)).isEmpty();
-        Checker.Verdict verdict = HistoryReader.check(history());
-        System.out.println(verdict.totals());
-        assertThat(verdict.isGood()).as("%s", verdict.findings()).isTrue();
-        assertThat(verdict.totals().acked()).isGreaterThan(50);
     }
 
     private static String logs(Cluster cluster) throws IOException {

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Slow.Cluster
 class HandOverIT {
+    private static final int RECORDS_PER_SECOND = 400;
     /** Only the test moves partitions. */
     private static final Map<String, String> NO_BALANCING = Map.of("balance.enabled", "false");
 
@@ -32,22 +34,23 @@ class HandOverIT {
     void clientsSeeNothingOfAMoveEachSecond() throws Exception {
         try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 6, 1);
-            try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 6)) {
-                traffic.run(Duration.ofSeconds(4));
-                MovedTraffic.Latencies calm = traffic.latencies();
+            try (Workload traffic = startTraffic(brokers, 6)) {
+                traffic.awaitRecords(4 * RECORDS_PER_SECOND);
+                String calm = traffic.acknowledgements().latencies();
+                traffic.acknowledgements().mark();
                 int moves = 0;
                 for (int second = 0; second < 12; second++) {
                     int partition = second % 6;
                     int target = brokers.leader("t", partition) % 3 + 1;
                     brokers.reassign("t", partition, List.of(target, target % 3 + 1));
-                    traffic.run(Duration.ofSeconds(1));
+                    traffic.awaitRecords(RECORDS_PER_SECOND);
                     await().atMost(Duration.ofSeconds(20)).until(() -> brokers.leader("t", partition) == target);
                     moves++;
                 }
-                MovedTraffic.Latencies moving = traffic.latencies();
-                traffic.finish();
+                String moving = traffic.acknowledgements().latencies();
+                traffic.verify();
                 System.out.println(moves + " moves: calm " + calm + ", moving " + moving);
-                assertThat(traffic.problems()).isEmpty();
+                assertThat(traffic.errors()).isEmpty();
             }
         }
     }
@@ -56,8 +59,8 @@ class HandOverIT {
     void aGroupGoesOnWhileItsCoordinatorMoves() throws Exception {
         try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 3, 1);
-            try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 3)) {
-                traffic.run(Duration.ofSeconds(2));
+            try (Workload traffic = startTraffic(brokers, 3)) {
+                traffic.awaitRecords(2 * RECORDS_PER_SECOND);
                 await("the consumer has caused the offsets topic to be created")
                         .atMost(Duration.ofSeconds(60))
                         .ignoreException(ExecutionException.class)
@@ -68,10 +71,10 @@ class HandOverIT {
                         int target = brokers.leader("__consumer_offsets", partition) % 3 + 1;
                         brokers.reassign("__consumer_offsets", partition, List.of(target));
                     }
-                    traffic.run(Duration.ofMillis(1_500));
+                    traffic.awaitRecords(3 * RECORDS_PER_SECOND / 2);
                 }
-                traffic.finish();
-                assertThat(traffic.problems()).isEmpty();
+                traffic.verify();
+                assertThat(traffic.errors()).isEmpty();
             }
             Map<TopicPartition, OffsetAndMetadata> committed = brokers.admin
                     .listConsumerGroupOffsets("watchers")
@@ -95,29 +98,36 @@ class HandOverIT {
     void aBrokerThatStopsHandsAllOverFirst() throws Exception {
         try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 4, NO_BALANCING)) {
             brokers.createTopic("t", 6, 4);
-            try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 6)) {
-                traffic.run(Duration.ofSeconds(4));
-                MovedTraffic.Latencies calm = traffic.latencies();
-                Thread stopping = new Thread(() -> brokers.stop(4));
+            try (Workload traffic = startTraffic(brokers, 6)) {
+                traffic.awaitRecords(4 * RECORDS_PER_SECOND);
+                String calm = traffic.acknowledgements().latencies();
+                traffic.acknowledgements().mark();
+
                 long beganNs = System.nanoTime();
-                stopping.start();
-                while (stopping.isAlive()) {
-                    traffic.run(Duration.ofMillis(20));
-                }
+                brokers.stop(4);
                 long stopMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
                 brokers.awaitMetadata();
                 assertThat(brokers.leaders("t").values()).hasSize(6).doesNotContain(4);
-                traffic.run(Duration.ofSeconds(5));
-                MovedTraffic.Latencies stopped = traffic.latencies();
+                traffic.awaitRecords(5 * RECORDS_PER_SECOND);
+                String stopped = traffic.acknowledgements().latencies();
                 brokers.start(4);
                 brokers.reassign("t", 0, List.of(4));
-                traffic.run(Duration.ofSeconds(2));
-                traffic.finish();
+                traffic.awaitRecords(2 * RECORDS_PER_SECOND);
+                traffic.verify();
                 System.out.println("a stop in " + stopMs + " ms: calm " + calm + ", stopping " + stopped);
-                assertThat(traffic.problems()).isEmpty();
+                assertThat(traffic.errors()).isEmpty();
                 await().atMost(Duration.ofSeconds(20))
                         .untilAsserted(() -> assertThat(brokers.leaders("t")).containsEntry(0, 4));
             }
         }
+    }
+
+    private static Workload startTraffic(BrokersInOneProcess brokers, int partitions) throws Exception {
+        return new Clients(brokers.bootstrap())
+                .workload("t", partitions)
+                .producers(1, RECORDS_PER_SECOND)
+                .maxRecordBytes(20)
+                .group("watchers")
+                .start();
     }
 }

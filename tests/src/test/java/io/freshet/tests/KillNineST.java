@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -35,8 +36,10 @@ class KillNineST {
                 "--override=storage.upload.interval.ms=1000")) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic(TOPIC, PARTITIONS, Map.of());
-            DurableWriters writers =
-                    DurableWriters.start(clients, DurableWriters.partitionsOf(TOPIC, PARTITIONS), PRODUCERS, seed);
+            Workload writers = clients.workload(TOPIC, PARTITIONS)
+                    .producers(PRODUCERS)
+                    .seed(seed)
+                    .start();
             for (int round = 0; round < rounds; round++) {
                 writers.awaitProgress();
                 LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2500)).toNanos());
@@ -45,7 +48,7 @@ class KillNineST {
                 System.out.println("round " + round + ": ready again after " + server.readyMs() + " ms");
             }
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(server.stop()).isZero();
         }
     }

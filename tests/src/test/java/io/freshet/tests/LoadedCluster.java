@@ -4,10 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.checker.Checker;
-import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,20 +30,16 @@ final class LoadedCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int PARTITIONS = 8;
     private static final int RECORDS_PER_SECOND = 50;
-    /** The clients do not crash. */
-    private static final double CLIENT_LIFE_SECONDS = 1e6;
 
     private final Cluster cluster;
     private final Clients clients;
     private final Workload workload;
-    private final Path history;
     private int rows;
 
-    private LoadedCluster(Cluster cluster, Clients clients, Workload workload, Path history) {
+    private LoadedCluster(Cluster cluster, Clients clients, Workload workload) {
         this.cluster = cluster;
         this.clients = clients;
         this.workload = workload;
-        this.history = history;
     }
 
     /** Creates the topics and starts the clients, which record their operations in {@code history}. */
@@ -52,20 +47,11 @@ final class LoadedCluster implements AutoCloseable {
         Clients clients = new Clients(cluster.bootstrap());
         clients.createTopic(
                 TABLE_TOPIC, 1, Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "1000"));
-        Workload.Options options = new Workload.Options(
-                cluster.bootstrap(),
-                CHECKED_TOPIC,
-                PARTITIONS,
-                (short) 1,
-                Map.of(),
-                RECORDS_PER_SECOND,
-                2,
-                1,
-                1,
-                CLIENT_LIFE_SECONDS,
-                1,
-                List.of());
-        return new LoadedCluster(cluster, clients, Workload.start(options, history), history);
+        WorkloadOptions options = Workload.mixed(cluster.bootstrap(), CHECKED_TOPIC, PARTITIONS)
+                .producers(2, RECORDS_PER_SECOND)
+                .consumers(1)
+                .transactors(1);
+        return new LoadedCluster(cluster, clients, options.start(history));
     }
 
     /** Stops a node with SIGTERM, and starts it from {@code distribution}. */
@@ -104,10 +90,7 @@ final class LoadedCluster implements AutoCloseable {
     /** All partitions accept writes, a transaction commits, and the table's topic gets another record. */
     void awaitProgress(String step) throws Exception {
         long sinceNanos = System.nanoTime();
-        long commits = workload.commits();
-        await(step)
-                .atMost(TIMEOUT)
-                .until(() -> workload.availability().isAllUpSince(sinceNanos) && workload.commits() > commits);
+        workload.awaitProgress(TIMEOUT);
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of("request.timeout.ms", "5000"))) {
             producer.send(new ProducerRecord<>(TABLE_TOPIC, step.getBytes(StandardCharsets.UTF_8)))
                     .get();
@@ -137,10 +120,7 @@ final class LoadedCluster implements AutoCloseable {
 
     /** Stops the clients and checks their history. */
     void finishAndVerify() throws Exception {
-        assertThat(workload.finish(TIMEOUT)).isEmpty();
-        Checker.Verdict verdict = HistoryReader.check(history);
-        System.out.println(verdict.totals());
-        assertThat(verdict.isGood()).as("%s", verdict.findings()).isTrue();
+        workload.verify();
     }
 
     /** Stops the clients, but not the cluster. */

@@ -2,6 +2,7 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
@@ -11,10 +12,10 @@ import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.nemesis.LyingProxy;
 import io.freshet.tests.nemesis.LyingProxy.Lie;
 import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -73,15 +74,40 @@ class LyingBrokerIT {
                     assertThat(tookMs).isLessThan(60_000);
                 }
             }
+            Clients clients = new Clients("127.0.0.1:" + proxy.port());
+            clients.createTopic("plain", 3, Map.of());
+            assertVerifyFails(clients.workload("plain", 3).producers(2, 500), proxy, Lie.DROP_PRODUCE);
+            clients.createTopic("atomic", 3, Map.of());
+            assertVerifyFails(clients.workload("atomic", 3).transactors(2), proxy, Lie.ABORT_COMMIT);
             assertThat(server.hasFailed()).isFalse();
+        }
+    }
+
+    private static void assertVerifyFails(WorkloadOptions options, LyingProxy proxy, Lie lie) throws Exception {
+        try (Workload workload = options.start()) {
+            workload.awaitProgress();
+            long before = proxy.reported();
+            proxy.report(lie);
+            await().atMost(Duration.ofSeconds(30)).until(() -> proxy.reported() >= before + 3);
+            proxy.report(Lie.NONE);
+            assertThatThrownBy(workload::verify)
+                    .isInstanceOf(AssertionError.class)
+                    .message()
+                    .containsAnyOf(SIGNS.getOrDefault(lie, Set.of()).stream()
+                            .map(Anomaly::name)
+                            .toArray(String[]::new));
         }
     }
 
     private Checker.Verdict workThrough(LyingProxy proxy, Lie lie) throws Exception {
         Path history = directory.resolve(lie + ".jsonl");
-        Workload.Options options = new Workload.Options(
-                "127.0.0.1:" + proxy.port(), "lie-" + lie, 3, (short) 1, Map.of(), 500, 2, 3, 2, 5, seed, List.of());
-        try (Workload workload = Workload.start(options, history)) {
+        WorkloadOptions options = Workload.mixed("127.0.0.1:" + proxy.port(), "lie-" + lie, 3)
+                .producers(2, 500)
+                .consumers(3)
+                .transactors(2)
+                .lifeSeconds(5)
+                .seed(seed);
+        try (Workload workload = options.start(history)) {
             long before = proxy.reported();
             proxy.report(lie);
             // A transaction that was lied to may be aborted later, and then nothing of it is missing.

@@ -7,6 +7,8 @@ import io.freshet.metadata.MetadataNodeConfig;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.PrivateNetwork;
 import io.freshet.tests.nemesis.PrivateNetwork.Link;
+import io.freshet.tests.workload.Prober;
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -150,11 +152,12 @@ public final class PartitionScenarios implements AutoCloseable {
         String topic = "partitioned-" + System.nanoTime();
         List<TopicPartition> partitions = cluster.createTopicOn(topic, PARTITIONS, victim);
         List<Integer> led = partitions.stream().map(TopicPartition::partition).toList();
-        DurableWriters writers = DurableWriters.start(cluster.clients(), partitions, 2, 1, Duration.ofMillis(20));
+        Workload writers =
+                cluster.clients().workload(partitions).producers(2, 100).start();
         writers.awaitProgress();
         Map<Long, String> promised = new HashMap<>();
         try (DirectWrites direct = DirectWrites.start(cluster.nodes().bootstrap(victim), partitions.get(0));
-                WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+                Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
             Awaitility.await("the victim answers")
                     .atMost(Duration.ofSeconds(30))
@@ -163,7 +166,7 @@ public final class PartitionScenarios implements AutoCloseable {
             cut.run();
             long detectedMs = awaitFencedByOthers(victim, cutNanos);
             awaitOtherLeaders(victim, topic);
-            probe.mark();
+            probe.acknowledgements().mark();
             probe.acknowledgements().awaitAll(led);
             long takenOverNanos = System.nanoTime();
             long worstMs = probe.acknowledgements().worstMs(led, cutNanos);
@@ -198,7 +201,7 @@ public final class PartitionScenarios implements AutoCloseable {
         }
         cluster.awaitWhole();
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
         assertRead(partitions.get(0), promised);
     }
 
@@ -251,7 +254,8 @@ public final class PartitionScenarios implements AutoCloseable {
             try {
                 List<TopicPartition> given = cluster.createTopicOn(topic, 1, victim);
                 if (!cluster.led(topic, List.of(victim)).isEmpty()) {
-                    try (WriteProbe probe = WriteProbe.start(cluster.clients(), given)) {
+                    try (Workload workload = cluster.clients().workload(given).start();
+                            Prober probe = workload.probe()) {
                         probe.acknowledgements().awaitAll(List.of(0));
                         return;
                     }
@@ -284,16 +288,17 @@ public final class PartitionScenarios implements AutoCloseable {
         String topic = "storeless-" + System.nanoTime();
         List<TopicPartition> partitions = cluster.createTopicOn(topic, PARTITIONS, victim);
         List<Integer> led = partitions.stream().map(TopicPartition::partition).toList();
-        DurableWriters writers = DurableWriters.start(cluster.clients(), partitions, 2, 1, Duration.ofMillis(20));
+        Workload writers =
+                cluster.clients().workload(partitions).producers(2, 100).start();
         writers.awaitProgress();
-        try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+        try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
             network.cut(victim, Link.STORE);
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-            long atFirst = probe.acknowledged();
+            long atFirst = probe.acknowledgements().count();
             LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
-            long meanwhile = probe.acknowledged() - atFirst;
-            long healedNanos = probe.mark();
+            long meanwhile = probe.acknowledgements().count() - atFirst;
+            long healedNanos = probe.acknowledgements().mark();
             network.join(victim, Link.STORE);
             probe.acknowledgements().awaitAll(led);
             long worstMs = probe.acknowledgements().worstMs(led, healedNanos);
@@ -306,7 +311,7 @@ public final class PartitionScenarios implements AutoCloseable {
         }
         cluster.awaitWhole();
         writers.awaitProgress();
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     @Override

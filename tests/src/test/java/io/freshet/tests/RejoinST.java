@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,8 @@ class RejoinST {
                 Cluster cluster = start(s3)) {
             Clients clients = new Clients(cluster.bootstrap());
             clients.createTopic("orders", 6, Map.of());
-            List<TopicPartition> partitions = DurableWriters.partitionsOf("orders", 6);
-            DurableWriters writers = DurableWriters.start(clients, partitions, 3, 1, Duration.ofMillis(25));
+            List<TopicPartition> partitions = Workload.partitionsOf("orders", 6);
+            Workload writers = clients.workload(partitions).producers(3, 120).start();
             writers.awaitProgress();
 
             int controller = cluster.controller().orElseThrow();
@@ -56,7 +57,7 @@ class RejoinST {
             }
             cluster.awaitReady();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,17 +40,17 @@ class RollingSecurityIT {
         try (BrokersInOneProcess cluster = new BrokersInOneProcess(
                 directory.resolve("cluster"), 4, Map.of("transaction.state.log.num.partitions", "4"))) {
             choosePorts(cluster.cluster.nodes());
-            try (TransactionalWriters plain = write(new Clients(cluster.bootstrap()), "plain")) {
+            try (Workload plain = write(new Clients(cluster.bootstrap()), "plain")) {
                 roll(cluster, rounds.get(0), plain);
                 awaitVotersListenOn(cluster.admin, "CONTROLLER", "QUORUM");
                 roll(cluster, rounds.get(1), plain);
-                plain.finishAndVerify();
+                plain.verify();
             }
             Clients secured = authenticate(cluster.admin, certificates);
-            try (TransactionalWriters writers = write(secured, "secured");
+            try (Workload writers = write(secured, "secured");
                     Admin admin = secured.admin()) {
                 roll(cluster, rounds.get(2), writers);
-                writers.finishAndVerify();
+                writers.verify();
                 awaitVotersListenOn(admin, "QUORUM");
             }
         }
@@ -82,7 +81,7 @@ class RollingSecurityIT {
         }
     }
 
-    private void roll(BrokersInOneProcess cluster, String settings, TransactionalWriters writers) throws IOException {
+    private void roll(BrokersInOneProcess cluster, String settings, Workload writers) throws IOException {
         for (LocalClusterNode node : cluster.cluster.nodes()) {
             String own = node.isVoter() ? settings : settings.replaceAll(",(CONTROLLER|QUORUM)://a:\\d+", "");
             String lines = ADDRESS.matcher(own)
@@ -96,14 +95,9 @@ class RollingSecurityIT {
         }
     }
 
-    private static TransactionalWriters write(Clients clients, String topic) throws Exception {
+    private static Workload write(Clients clients, String topic) throws Exception {
         clients.createTopic(topic, 4, Map.of());
-        return TransactionalWriters.start(
-                clients,
-                IntStream.range(0, 4)
-                        .mapToObj(partition -> new TopicPartition(topic, partition))
-                        .toList(),
-                2);
+        return clients.workload(topic, 4).transactors(2).start();
     }
 
     private Clients authenticate(Admin admin, Certificates certificates) throws Exception {

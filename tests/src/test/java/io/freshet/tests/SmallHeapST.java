@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.workload.Workload;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -73,8 +74,8 @@ class SmallHeapST {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("small", PARTITIONS, Map.of());
         clients.createTopic("bulk", PARTITIONS, Map.of());
-        DurableWriters writers =
-                DurableWriters.start(clients, DurableWriters.partitionsOf("small", PARTITIONS), 3, seed);
+        Workload writers =
+                clients.workload("small", PARTITIONS).producers(3).seed(seed).start();
         List<Bulk> bulks = new ArrayList<>();
         for (int i = 0; i < BULK_PRODUCERS; i++) {
             bulks.add(new Bulk(clients, i, seed));
@@ -102,7 +103,7 @@ class SmallHeapST {
             assertThat(bulk.strangeErrors).isEmpty();
         }
         verify(clients, bulks);
-        writers.finishAndVerify();
+        writers.verify();
     }
 
     private static long acknowledged(List<Bulk> bulks) {
@@ -128,7 +129,7 @@ class SmallHeapST {
     }
 
     private static void verify(Clients clients, List<Bulk> bulks) {
-        List<TopicPartition> partitions = DurableWriters.partitionsOf("bulk", PARTITIONS);
+        List<TopicPartition> partitions = Workload.partitionsOf("bulk", PARTITIONS);
         Map<TopicPartition, Map<Long, Long>> read = new HashMap<>();
         partitions.forEach(partition -> read.put(partition, new HashMap<>()));
         try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(Map.of())) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.server.wal.WalDevices;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -65,12 +66,15 @@ class StoreFaultIT {
     private void assertEveryFaultOnlyDelays(String lane) throws Exception {
         Map<String, String> settings = Map.of("storage.uri", s3.uri(), "wal.lanes", lane, "wal.lane", lane);
         int port = FreshetProcess.freePort();
-        DurableWriters writers;
+        Workload writers;
         try (SmallServer server =
                 SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
-            writers = DurableWriters.start(clients, DurableWriters.partitionsOf("survivors", PARTITIONS), 3, seed);
+            writers = clients.workload("survivors", PARTITIONS)
+                    .producers(3)
+                    .seed(seed)
+                    .start();
             for (Fault fault : Fault.values()) {
                 writers.awaitProgress();
                 failAWhile(fault);
@@ -92,7 +96,7 @@ class StoreFaultIT {
         try (SmallServer again =
                 SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(again.hasFailed()).isFalse();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +125,7 @@ class StreamsGroupIT {
                 Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"),
                 new StringDeserializer(),
                 new LongDeserializer());
-        List<TopicPartition> partitions = DurableWriters.partitionsOf(CountingStream.OUTPUT, PARTITIONS);
+        List<TopicPartition> partitions = Workload.partitionsOf(CountingStream.OUTPUT, PARTITIONS);
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         return consumer;

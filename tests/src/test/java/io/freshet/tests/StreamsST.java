@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class StreamsST {
                 Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"),
                 new StringDeserializer(),
                 new LongDeserializer());
-        List<TopicPartition> partitions = DurableWriters.partitionsOf(CountingStream.OUTPUT, PARTITIONS);
+        List<TopicPartition> partitions = Workload.partitionsOf(CountingStream.OUTPUT, PARTITIONS);
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         return consumer;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.ReadingGroup.Library;
 import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Storage
 class UndeleteST {
     private static final String TOPIC = "orders";
-    private static final List<TopicPartition> PARTITIONS = DurableWriters.partitionsOf(TOPIC, 6);
+    private static final List<TopicPartition> PARTITIONS = Workload.partitionsOf(TOPIC, 6);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Map<String, String> SETTINGS = Map.of(
             "wal.lane", "s3",
@@ -50,7 +51,7 @@ class UndeleteST {
     private Cluster cluster;
     private Clients clients;
     private Admin admin;
-    private DurableWriters writers;
+    private Workload writers;
 
     @BeforeEach
     void startUnderLoad() throws Exception {
@@ -59,7 +60,7 @@ class UndeleteST {
         clients = new Clients(cluster.bootstrap());
         admin = clients.admin();
         clients.createTopic(TOPIC, PARTITIONS.size(), Map.of());
-        writers = DurableWriters.start(clients, PARTITIONS, 2, 1, Duration.ofMillis(5));
+        writers = clients.workload(PARTITIONS).producers(2, 400).start();
         writers.awaitProgress();
         for (Library library : Library.values()) {
             for (String protocol : List.of("classic", "consumer")) {
@@ -131,7 +132,7 @@ class UndeleteST {
 
         requireComplete(undelete("--as", "pipeline"));
         try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(Map.of())) {
-            consumer.assign(DurableWriters.partitionsOf("pipeline", PARTITIONS.size()));
+            consumer.assign(Workload.partitionsOf("pipeline", PARTITIONS.size()));
             List<byte[]> keys = new ArrayList<>();
             await().atMost(TIMEOUT).pollInSameThread().until(() -> {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> keys.add(record.key()));
@@ -205,8 +206,7 @@ class UndeleteST {
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
             for (TopicPartition partition : PARTITIONS) {
                 for (int i = 0; i < count; i++) {
-                    sent.add(producer.send(
-                            new ProducerRecord<>(TOPIC, partition.partition(), key, DurableWriters.unnamedValue())));
+                    sent.add(producer.send(new ProducerRecord<>(TOPIC, partition.partition(), key, new byte[1])));
                 }
             }
         }
@@ -248,7 +248,7 @@ class UndeleteST {
 
     /** Every acknowledged record is at its offset, and every group has read every offset. */
     private void verify() throws Exception {
-        writers.finishAndVerify();
+        writers.verify();
         try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(Map.of())) {
             consumer.endOffsets(PARTITIONS).forEach((partition, endOffset) -> {
                 for (ReadingGroup group : groups) {

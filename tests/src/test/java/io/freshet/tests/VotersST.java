@@ -3,6 +3,8 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.workload.Prober;
+import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,9 +35,10 @@ class VotersST {
             List<TopicPartition> partitions = cluster.createTopic("voted", PARTITIONS);
             List<Integer> all =
                     partitions.stream().map(TopicPartition::partition).toList();
-            DurableWriters writers = DurableWriters.start(cluster.clients(), partitions, 3, 1, Duration.ofMillis(25));
+            Workload writers =
+                    cluster.clients().workload(partitions).producers(3, 120).start();
             writers.awaitProgress();
-            try (WriteProbe probe = WriteProbe.start(cluster.clients(), partitions)) {
+            try (Prober probe = writers.probe()) {
                 probe.acknowledgements().awaitAll(all);
                 int first = cluster.controller();
                 List<Integer> others = cluster.nodes().voters().stream()
@@ -47,7 +50,7 @@ class VotersST {
                 long restartedNanos = System.nanoTime();
                 cluster.nodes().voters().forEach(cluster.nodes()::start);
                 cluster.nodes().awaitReady();
-                long readyNanos = probe.mark();
+                long readyNanos = probe.acknowledgements().mark();
                 probe.acknowledgements().awaitAll(all);
                 long worstMs = probe.acknowledgements().worstMs(all, readyNanos);
                 System.out.printf(
@@ -62,17 +65,17 @@ class VotersST {
             }
             cluster.awaitWhole();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
         }
     }
 
     /** Two of three are left: its partitions move to others. */
-    private static void minority(ClusterOnS3 cluster, WriteProbe probe, List<Integer> all, int first) throws Exception {
+    private static void minority(ClusterOnS3 cluster, Prober probe, List<Integer> all, int first) throws Exception {
         int led = cluster.led("voted", List.of(first)).size();
         long killedNanos = System.nanoTime();
         cluster.nodes().kill(first);
         long detectedMs = cluster.awaitFenced(List.of(first), killedNanos);
-        probe.mark();
+        probe.acknowledgements().mark();
         probe.acknowledgements().awaitAll(all);
         long worstMs = probe.acknowledgements().worstMs(all, killedNanos);
         System.out.printf(
@@ -83,17 +86,17 @@ class VotersST {
     }
 
     /** One of three is left, then none: without the extension, the brokers that live take writes while their leases last. */
-    private static void majority(ClusterOnS3 cluster, WriteProbe probe, List<Integer> others) throws Exception {
+    private static void majority(ClusterOnS3 cluster, Prober probe, List<Integer> others) throws Exception {
         long killedNanos = System.nanoTime();
         cluster.nodes().kill(others.get(0));
-        long atKill = probe.acknowledged();
+        long atKill = probe.acknowledgements().count();
         long lastMs = 0;
         long acknowledged = atKill;
         while (ClusterOnS3.msSince(killedNanos) < lastMs + SESSION.toMillis()) {
             assertThat(lastMs).isLessThan(BOUND_MS);
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-            if (probe.acknowledged() > acknowledged) {
-                acknowledged = probe.acknowledged();
+            if (probe.acknowledgements().count() > acknowledged) {
+                acknowledged = probe.acknowledgements().count();
                 lastMs = ClusterOnS3.msSince(killedNanos);
             }
         }
@@ -106,8 +109,8 @@ class VotersST {
                 others.get(1),
                 acknowledged - atKill,
                 lastMs,
-                probe.acknowledged() - acknowledged,
+                probe.acknowledgements().count() - acknowledged,
                 probe.rejections());
-        assertThat(probe.acknowledged()).isEqualTo(acknowledged);
+        assertThat(probe.acknowledgements().count()).isEqualTo(acknowledged);
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.tests.kit.store.Store;
+import io.freshet.tests.workload.Workload;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
@@ -89,8 +90,10 @@ class WalLanesST {
         try (FreshetProcess server = start("s3")) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of("retention.ms", "86400000"));
-            DurableWriters writers = DurableWriters.start(
-                    clients, DurableWriters.partitionsOf("survivors", PARTITIONS), PRODUCERS, seed);
+            Workload writers = clients.workload("survivors", PARTITIONS)
+                    .producers(PRODUCERS)
+                    .seed(seed)
+                    .start();
             for (int round = 0; round < rounds; round++) {
                 writers.awaitProgress();
                 commitOffset(clients, 100 + round);
@@ -113,7 +116,7 @@ class WalLanesST {
                 assertThat(configOf(clients, "survivors", "wal.lane")).isEqualTo("s3");
             }
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(server.stop()).isZero();
         }
     }
@@ -126,13 +129,14 @@ class WalLanesST {
             List<TopicPartition> partitions = new ArrayList<>();
             for (String topic : topics) {
                 clients.createTopic(topic, PARTITIONS, Map.of("wal.lane", topic.substring(3)));
-                partitions.addAll(DurableWriters.partitionsOf(topic, PARTITIONS));
+                partitions.addAll(Workload.partitionsOf(topic, PARTITIONS));
                 assertThat(configOf(clients, topic, "wal.lane")).isEqualTo(topic.substring(3));
             }
             assertThatThrownBy(() -> setLane(clients, "on-s3", "tape"))
                     .hasCauseInstanceOf(InvalidConfigurationException.class)
                     .hasMessageContaining("[block, s3]");
-            DurableWriters writers = DurableWriters.start(clients, partitions, PRODUCERS, seed);
+            Workload writers =
+                    clients.workload(partitions).producers(PRODUCERS).seed(seed).start();
             for (int round = 0; round < rounds; round++) {
                 writers.awaitProgress();
                 for (int change = 0; change < 6; change++) {
@@ -144,7 +148,7 @@ class WalLanesST {
                 System.out.println("round " + round + ": ready again after " + server.readyMs() + " ms");
             }
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(server.stop()).isZero();
         }
     }
@@ -154,8 +158,10 @@ class WalLanesST {
         try (FreshetProcess server = start("s3")) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
-            DurableWriters writers = DurableWriters.start(
-                    clients, DurableWriters.partitionsOf("survivors", PARTITIONS), PRODUCERS, seed);
+            Workload writers = clients.workload("survivors", PARTITIONS)
+                    .producers(PRODUCERS)
+                    .seed(seed)
+                    .start();
             for (int outage = 0; outage < 2; outage++) {
                 writers.awaitProgress();
                 s3.stop();
@@ -163,7 +169,7 @@ class WalLanesST {
                 s3.restart();
             }
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(server.stop()).isZero();
         }
     }
@@ -173,15 +179,17 @@ class WalLanesST {
         try (FreshetProcess server = start("s3")) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
-            DurableWriters writers = DurableWriters.start(
-                    clients, DurableWriters.partitionsOf("survivors", PARTITIONS), PRODUCERS, seed);
+            Workload writers = clients.workload("survivors", PARTITIONS)
+                    .producers(PRODUCERS)
+                    .seed(seed)
+                    .start();
             writers.awaitProgress();
             fenceLane();
             assertThat(server.awaitEnd()).isEqualTo(1);
             assertThat(Files.readString(server.errors())).contains("Shutting down this node");
             server.start();
             writers.awaitProgress();
-            writers.finishAndVerify();
+            writers.verify();
             assertThat(server.stop()).isZero();
         }
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads a history back. Unknown fields are left out. */
 public final class HistoryReader {
@@ -24,8 +25,25 @@ public final class HistoryReader {
 
     /** Checks a whole file. */
     public static Checker.Verdict check(Path path) throws IOException {
+        return check(path, key -> true);
+    }
+
+    /** Checks the sends and polls of some keys. */
+    public static Checker.Verdict check(Path path, Predicate<String> keys) throws IOException {
         Checker checker = new Checker();
-        read(path, checker::add);
+        read(path, line -> {
+            List<Step> steps =
+                    line.steps().stream().filter(step -> keys.test(step.key())).toList();
+            checker.add(new Operation(
+                    line.index(),
+                    line.timeNanos(),
+                    line.process(),
+                    line.type(),
+                    line.function(),
+                    steps,
+                    line.keys(),
+                    line.error()));
+        });
         return checker.finish();
     }
 

@@ -83,7 +83,8 @@ public final class CheckerMain {
     /** Runs against an existing cluster, without disruptions. */
     private static boolean runOn(CheckerOptions options) throws Exception {
         Path history = historyFile(options, Files.createTempDirectory("freshet-check"));
-        try (Workload workload = Workload.start(options.workload(options.text("bootstrap"), Map.of()), history)) {
+        try (Workload workload =
+                options.workload(options.text("bootstrap"), Map.of()).start(history)) {
             LockSupport.parkNanos(Duration.ofSeconds(options.number("seconds")).toNanos());
             List<String> problems = workload.finish(Duration.ofSeconds(options.number("final-seconds")));
             return evaluate(history, workload.errors(), problems);
@@ -157,7 +158,7 @@ public final class CheckerMain {
             Path history)
             throws Exception {
         List<String> problems = new ArrayList<>();
-        try (Workload workload = Workload.start(options.workload(cluster.bootstrap(), Map.of()), history);
+        try (Workload workload = options.workload(cluster.bootstrap(), Map.of()).start(history);
                 ZoneWatch zones = options.zones().isEmpty() ? null : new ZoneWatch(cluster)) {
             Nemesis nemesis =
                     new Nemesis(cluster, s3, express, workload.availability(), options.seed(), abilities.kinds(), OUT);

@@ -2,6 +2,7 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -130,23 +131,20 @@ final class CheckerOptions {
         return kinds;
     }
 
-    Workload.Options workload(String bootstrap, Map<String, String> topicConfigs) {
+    WorkloadOptions workload(String bootstrap, Map<String, String> topicConfigs) {
         Map<String, String> configs = new HashMap<>(topicConfigs);
         configs.put("retention.ms", "-1");
         configs.put(
                 "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)); // of brokers whose clock is behind
-        return new Workload.Options(
-                bootstrap,
-                "check-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX),
-                (int) number("partitions"),
-                (short) number("replicas"),
-                configs,
-                number("rate"),
-                (int) number("producers"),
-                (int) number("consumers"),
-                (int) number("transactors"),
-                number("life"),
-                seed,
-                zones());
+        return Workload.mixed(
+                        bootstrap, "check-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX), (int)
+                                number("partitions"))
+                .topics((int) number("replicas"), configs)
+                .producers((int) number("producers"), number("rate"))
+                .consumers((int) number("consumers"))
+                .transactors((int) number("transactors"))
+                .lifeSeconds(number("life"))
+                .seed(seed)
+                .zones(zones());
     }
 }

@@ -6,16 +6,22 @@ import io.freshet.tests.checker.Operation.Type;
 import io.freshet.tests.checker.Step;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 
 /** Reads everything once more, from the start of each partition until all that was acknowledged has been passed. */
 final class FinalReader {
     private final WorkloadState state;
+    private final Map<String, Long> nextOffsets = new HashMap<>();
+    private final Map<Source, Long> lastValues = new HashMap<>();
+
+    private record Source(String key, long process) {}
 
     FinalReader(WorkloadState state) {
         this.state = state;
@@ -54,16 +60,44 @@ final class FinalReader {
         List<Step> steps = new ArrayList<>();
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
-                steps.add(PollingClient.step(record));
+                Step step = PollingClient.step(record);
+                boolean isForeign = state.isSteady() && record.serializedValueSize() < Payload.MIN_BYTES;
+                if (!isForeign) {
+                    steps.add(step);
+                }
+                if (state.isSteady() && !state.isTransactional()) {
+                    checkNoGap(step);
+                    if (!isForeign) {
+                        checkOrder(step, Payload.processOf(record.value()));
+                    }
+                }
             }
             for (int partition = 0; partition < positions.length; partition++) {
                 positions[partition] = consumer.position(state.partition(partition));
             }
         } catch (KafkaException e) {
             state.failed("final reader", e);
+            if (state.isSteady() && !(e instanceof RetriableException)) {
+                throw e;
+            }
         }
         if (!steps.isEmpty()) {
             state.history().add(process, Type.OK, Function.POLL, steps);
+        }
+    }
+
+    private void checkNoGap(Step step) {
+        if (step.offset() != nextOffsets.getOrDefault(step.key(), 0L)) {
+            state.problem(step.key() + " has a gap before offset " + step.offset());
+        }
+        nextOffsets.put(step.key(), step.offset() + 1);
+    }
+
+    /** The history shows the order of acknowledged records only. */
+    private void checkOrder(Step step, long process) {
+        Long last = lastValues.put(new Source(step.key(), process), step.value());
+        if (last != null && last >= step.value()) {
+            state.problem(step.key() + " is out of order at offset " + step.offset());
         }
     }
 

@@ -6,16 +6,16 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A record's bytes: its value, some noise, and a checksum over both. */
+/** A record's bytes: its value, the process that sent it, some noise, and a checksum. */
 final class Payload {
-    private static final int MIN_BYTES = Long.BYTES + Integer.BYTES;
+    static final int MIN_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     private Payload() {}
 
-    static byte[] of(long value, int noiseBytes, Random random) {
+    static byte[] of(long value, int process, int noiseBytes, Random random) {
         byte[] bytes = new byte[MIN_BYTES + noiseBytes];
         random.nextBytes(bytes);
-        ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(0, value);
+        ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(value).putLong(process);
         buffer.putInt(bytes.length - Integer.BYTES, checksum(bytes));
         return bytes;
     }
@@ -28,6 +28,10 @@ final class Payload {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         boolean isWhole = buffer.getInt(bytes.length - Integer.BYTES) == checksum(bytes);
         return isWhole ? buffer.getLong(0) : Long.MIN_VALUE + offset;
+    }
+
+    static long processOf(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong(Long.BYTES);
     }
 
     private static int checksum(byte[] bytes) {

@@ -85,10 +85,11 @@ final class PollingClient implements Runnable {
         private boolean isBroken;
 
         void live() {
-            long deathNanos = System.nanoTime() + (long) (-Math.log(1 - random.nextDouble()) * lifeSeconds * 1e9);
+            long bornNanos = System.nanoTime();
+            double lifeNanos = -Math.log(1 - random.nextDouble()) * lifeSeconds * 1e9;
             try {
                 begin();
-                while (!state.isStopping() && !isBroken && System.nanoTime() < deathNanos) {
+                while (!state.isStopping() && !isBroken && System.nanoTime() - bornNanos < lifeNanos) {
                     if (manner == Manner.ASSIGN && random.nextInt(POLLS_PER_CHANGE) == 0) {
                         assign();
                     }

@@ -35,23 +35,26 @@ final class StableEnds {
         long deadlineNanos = System.nanoTime() + MAX_NANOS;
         List<Step> ends = List.of();
         try (Admin admin = Admin.create(state.connection())) {
-            while ((ends.isEmpty() || !isStable(ends)) && System.nanoTime() - deadlineNanos < 0) {
+            while (!isStable(ends) && System.nanoTime() - deadlineNanos < 0) {
                 try {
                     ends = ends(admin);
                 } catch (ExecutionException e) {
                     state.failed("ends", e);
                 }
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(isStable(ends) ? 0 : PAUSE_NANOS);
             }
+        }
+        if (ends.isEmpty()) {
+            state.problem("the end offsets of " + state.topic() + " are unavailable");
         }
         state.history().add(state.newProcess(), Type.OK, Function.ENDS, ends);
         for (int partition = 0; partition < ends.size(); partition++) {
-            state.acknowledged(partition, ends.get(partition).offset());
+            state.endsAt(partition, ends.get(partition).offset());
         }
     }
 
     private static boolean isStable(List<Step> ends) {
-        return ends.stream().allMatch(end -> end.offset() == end.value());
+        return !ends.isEmpty() && ends.stream().allMatch(end -> end.offset() == end.value());
     }
 
     private List<Step> ends(Admin admin) throws ExecutionException, InterruptedException {

@@ -22,7 +22,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +29,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * One life of a transactional client: a producer, and a member of the group of all such clients. Each transaction consumes what
- * the group comes to next and writes a few records to random partitions of the same topic. One thread.
+ * the group comes to next and writes a few records to random partitions of the same topic. In a steady workload, it instead
+ * consumes one partition without rebalances, and writes to all partitions. One thread.
  */
 final class TransactionalProcess implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
@@ -42,6 +42,7 @@ final class TransactionalProcess implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Set<String> positionsSet = new HashSet<>();
+    private boolean hasConsumed;
 
     /** What is to become of a transaction. */
     enum End {
@@ -51,34 +52,44 @@ final class TransactionalProcess implements AutoCloseable {
     }
 
     /** Ends what another with this id has left open. */
-    TransactionalProcess(WorkloadState state, String transactionalId, Random random) {
+    TransactionalProcess(WorkloadState state, String transactionalId, int number, Random random) {
         this.state = state;
         this.random = random;
         this.process = state.newProcess();
-        this.producer = state.producer(Map.of(
-                "transactional.id", transactionalId,
-                "transaction.timeout.ms", Integer.toString(2000 + random.nextInt(4000)),
-                "linger.ms", "0",
-                "request.timeout.ms", "2000",
-                "delivery.timeout.ms", "6000",
-                "max.block.ms", "6000"));
+        Map<String, Object> settings =
+                new HashMap<>(Map.of("transactional.id", transactionalId, "linger.ms", "0", "max.block.ms", "20000"));
+        if (!state.isSteady()) {
+            settings.put("transaction.timeout.ms", 2000 + random.nextInt(4000));
+            settings.putAll(Map.of("request.timeout.ms", 2000, "delivery.timeout.ms", 6000, "max.block.ms", 6000));
+        }
+        this.producer = state.producer(settings);
         this.consumer = state.consumer(Map.of(
-                "group.id", "transactors-" + state.topic(),
+                "group.id", state.isSteady() ? transactionalId : "transactors-" + state.topic(),
                 "session.timeout.ms", "6000",
                 "heartbeat.interval.ms", "1000",
                 "max.poll.records", "200"));
         try {
             producer.initTransactions();
-            consumer.subscribe(List.of(state.topic()), new Listener());
+            if (state.isSteady()) {
+                consumer.assign(List.of(state.partition(number)));
+            } else {
+                consumer.subscribe(List.of(state.topic()), new Listener());
+            }
         } catch (KafkaException e) {
             close();
             throw e;
         }
     }
 
+    /** Whether the last transaction consumed records. */
+    boolean hasConsumed() {
+        return hasConsumed;
+    }
+
     /** Returns whether the process can go on; throws nothing that a client can meet while it writes. */
     boolean transact(End end) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+        hasConsumed = !records.isEmpty();
         Transaction transaction = new Transaction(records);
         state.history().add(process, Type.INVOKE, Function.TXN, transaction.invoked);
         Type outcome = Type.FAIL;
@@ -130,8 +141,8 @@ final class TransactionalProcess implements AutoCloseable {
 
         Transaction(ConsumerRecords<byte[], byte[]> consumed) {
             this.consumed = consumed;
-            for (int i = 1 + random.nextInt(MAX_SENDS); i > 0; i--) {
-                int partition = random.nextInt(state.partitions());
+            for (int i = state.isSteady() ? state.partitions() : 1 + random.nextInt(MAX_SENDS); i > 0; i--) {
+                int partition = state.isSteady() ? i - 1 : random.nextInt(state.partitions());
                 partitions.add(partition);
                 invoked.add(Step.send(state.partition(partition).toString(), state.newValue(partition)));
             }
@@ -140,8 +151,8 @@ final class TransactionalProcess implements AutoCloseable {
         void write() {
             producer.beginTransaction();
             for (int i = 0; i < invoked.size(); i++) {
-                byte[] value = Payload.of(invoked.get(i).value(), random.nextInt(100), random);
-                responses.add(producer.send(new ProducerRecord<>(state.topic(), partitions.get(i), null, value)));
+                byte[] value = Payload.of(invoked.get(i).value(), process, random.nextInt(100), random);
+                responses.add(producer.send(state.record(partitions.get(i), value)));
             }
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
             for (TopicPartition partition : consumed.partitions()) {

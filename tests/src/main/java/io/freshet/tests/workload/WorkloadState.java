@@ -5,86 +5,89 @@ import io.freshet.tests.checker.HistoryWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /** What all clients of a topic share: the cluster, the topic, the history, the next values. Safe for use by many threads. */
 final class WorkloadState {
     /** Values of one partition never reach into the next one's. */
     private static final int VALUE_BITS = 40;
 
-    private final Map<String, Object> connection;
-    private final String topic;
-    private final int partitions;
-    private final List<String> zones;
+    private static final int MAX_PROBLEMS = 20;
+    static final String TRANSACTIONS_SUFFIX = "-transactions";
+
+    private final WorkloadOptions options;
+    private final List<TopicPartition> partitions;
     private final AtomicInteger producers = new AtomicInteger();
     private final AtomicInteger consumers = new AtomicInteger();
     private final HistoryWriter history;
     private final AtomicLongArray nextValue;
     private final AtomicLongArray ends;
-    private final String isolation;
+    private final boolean isTransactional;
     private final AtomicInteger nextProcess;
     private final Map<String, AtomicLong> errors;
+    private final Set<String> problems;
     private volatile boolean isStopping;
+    private volatile boolean isAborted;
 
-    WorkloadState(
-            Map<String, Object> connection, String topic, int partitions, List<String> zones, HistoryWriter history) {
-        this(
-                connection,
-                topic,
-                partitions,
-                zones,
-                history,
-                "read_uncommitted",
-                new AtomicInteger(),
-                new ConcurrentHashMap<>());
+    WorkloadState(WorkloadOptions options, HistoryWriter history) {
+        this(options, options.partitions, history, null);
     }
 
     private WorkloadState(
-            Map<String, Object> connection,
-            String topic,
-            int partitions,
-            List<String> zones,
+            WorkloadOptions options,
+            List<TopicPartition> partitions,
             HistoryWriter history,
-            String isolation,
-            AtomicInteger nextProcess,
-            Map<String, AtomicLong> errors) {
-        this.connection = connection;
-        this.topic = topic;
+            @Nullable WorkloadState first) {
+        this.options = options;
         this.partitions = partitions;
-        this.zones = zones;
         this.history = history;
-        this.nextValue = new AtomicLongArray(partitions);
-        this.ends = new AtomicLongArray(partitions);
-        this.isolation = isolation;
-        this.nextProcess = nextProcess;
-        this.errors = errors;
+        this.nextValue = new AtomicLongArray(partitions.size());
+        this.ends = new AtomicLongArray(partitions.size());
+        this.isTransactional = first != null || (options.isSteady && options.transactors > 0);
+        this.nextProcess = first == null ? new AtomicInteger() : first.nextProcess;
+        this.errors = first == null ? new ConcurrentHashMap<>() : first.errors;
+        this.problems = first == null ? new ConcurrentSkipListSet<>() : first.problems;
     }
 
     /** Of a second topic in the same run, whose records are all written in transactions. */
-    WorkloadState withTransactions(String transactionalTopic) {
+    WorkloadState withTransactions() {
         return new WorkloadState(
-                connection, transactionalTopic, partitions, zones, history, "read_committed", nextProcess, errors);
+                options, Workload.partitionsOf(topic() + TRANSACTIONS_SUFFIX, partitions()), history, this);
     }
 
     Map<String, Object> connection() {
-        return connection;
+        return options.connection;
     }
 
+    boolean isSteady() {
+        return options.isSteady;
+    }
+
+    boolean isTransactional() {
+        return isTransactional;
+    }
+
+    /** The topic of the first partition. Only producers and probes support several topics. */
     String topic() {
-        return topic;
+        return partition(0).topic();
     }
 
     int partitions() {
-        return partitions;
+        return partitions.size();
     }
 
     HistoryWriter history() {
@@ -92,7 +95,16 @@ final class WorkloadState {
     }
 
     TopicPartition partition(int number) {
-        return new TopicPartition(topic, number);
+        return partitions.get(number);
+    }
+
+    ProducerRecord<byte[], byte[]> record(int number, byte[] value) {
+        return new ProducerRecord<>(partition(number).topic(), partition(number).partition(), null, value);
+    }
+
+    /** The number of values that have been sent. */
+    long values() {
+        return IntStream.range(0, partitions()).mapToLong(nextValue::get).sum();
     }
 
     long newValue(int partition) {
@@ -106,6 +118,11 @@ final class WorkloadState {
     /** Each partition has at least {@code end} records. */
     void acknowledged(int partition, long end) {
         ends.accumulateAndGet(partition, end, Math::max);
+    }
+
+    /** A steady workload does not wait for acknowledged records beyond the end of the log. The checker reports them. */
+    void endsAt(int partition, long end) {
+        ends.updateAndGet(partition, acknowledged -> isSteady() ? end : Math.max(acknowledged, end));
     }
 
     /** One past the highest acknowledged offset. */
@@ -128,6 +145,26 @@ final class WorkloadState {
         return counts;
     }
 
+    /** Records a failure that the history does not show. */
+    void problem(String description) {
+        if (problems.size() < MAX_PROBLEMS) {
+            problems.add(description);
+        }
+    }
+
+    List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    boolean isAborted() {
+        return isAborted;
+    }
+
+    void abort() {
+        isAborted = true;
+        stop();
+    }
+
     boolean isStopping() {
         return isStopping;
     }
@@ -139,7 +176,7 @@ final class WorkloadState {
     KafkaProducer<byte[], byte[]> producer(Map<String, ?> settings) {
         Map<String, Object> all = common();
         all.put("acks", "all");
-        all.put("buffer.memory", "8388608");
+        all.put("buffer.memory", "4194304");
         all.putAll(zone("producer", producers.getAndIncrement(), false));
         all.putAll(settings);
         return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
@@ -152,7 +189,7 @@ final class WorkloadState {
         all.put("request.timeout.ms", "5000");
         all.put("default.api.timeout.ms", "10000");
         all.put("fetch.max.wait.ms", "200");
-        all.put("isolation.level", isolation);
+        all.put("isolation.level", isTransactional ? "read_committed" : "read_uncommitted");
         int number = consumers.getAndIncrement();
         all.putAll(zone("consumer", number, number % 5 < 2));
         all.putAll(settings);
@@ -161,17 +198,17 @@ final class WorkloadState {
 
     /** Clients take the zones in turn, and declare theirs by {@code client.rack} or by a mark in {@code client.id}. */
     private Map<String, String> zone(String role, int number, boolean isByRack) {
-        if (zones.isEmpty()) {
+        if (options.zones.isEmpty()) {
             return Map.of();
         }
-        String zone = zones.get(number % zones.size());
+        String zone = options.zones.get(number % options.zones.size());
         return isByRack
                 ? Map.of("client.rack", zone)
-                : Map.of("client.id", topic + "-" + role + "-" + number + ",freshet_az=" + zone);
+                : Map.of("client.id", topic() + "-" + role + "-" + number + ",freshet_az=" + zone);
     }
 
     private Map<String, Object> common() {
-        Map<String, Object> all = new HashMap<>(connection);
+        Map<String, Object> all = new HashMap<>(connection());
         all.putAll(Map.of(
                 "reconnect.backoff.ms", "20", "reconnect.backoff.max.ms", "200", "metadata.max.age.ms", "10000"));
         return all;

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.soak;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.freshet.tests.checker.Checker;
-import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.workload.Workload;
+import io.freshet.tests.workload.WorkloadOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -27,22 +24,17 @@ final class CheckedRound implements AutoCloseable {
         this.site = site;
         for (String lane : List.of("block", "s3", "express")) {
             String topic = "checked-" + lane + "-" + number;
-            Workload.Options options = new Workload.Options(
-                    site.bootstrap(),
-                    topic,
-                    PARTITIONS,
-                    (short) 1,
-                    Map.of("wal.lane", lane),
-                    RECORDS_PER_SECOND,
-                    1,
-                    1,
-                    1,
-                    CLIENT_LIFE_SECONDS,
-                    seed + topic.hashCode(),
-                    Site.ZONES,
-                    site.security().application(),
-                    SLOWDOWN);
-            workloads.put(topic, Workload.start(options, history(topic)));
+            WorkloadOptions options = Workload.mixed(site.bootstrap(), topic, PARTITIONS)
+                    .topics(1, Map.of("wal.lane", lane))
+                    .producers(1, RECORDS_PER_SECOND)
+                    .consumers(1)
+                    .transactors(1)
+                    .lifeSeconds(CLIENT_LIFE_SECONDS)
+                    .seed(seed + topic.hashCode())
+                    .zones(Site.ZONES)
+                    .clientSettings(site.security().application())
+                    .slowdown(SLOWDOWN);
+            workloads.put(topic, options.start(history(topic)));
         }
     }
 
@@ -52,22 +44,12 @@ final class CheckedRound implements AutoCloseable {
 
     /** On every WAL, all partitions accept writes and a transaction commits. */
     void awaitProgress() {
-        long sinceNanos = System.nanoTime();
-        workloads.forEach((topic, workload) -> {
-            long commits = workload.commits();
-            Site.eventually("writes to " + topic)
-                    .until(() -> workload.availability().isAllUpSince(sinceNanos) && workload.commits() > commits);
-        });
+        workloads.values().forEach(workload -> workload.awaitProgress(Site.TIMEOUT));
     }
 
     void finishAndVerify() throws Exception {
-        for (Map.Entry<String, Workload> each : workloads.entrySet()) {
-            assertThat(each.getValue().finish(Site.TIMEOUT)).as(each.getKey()).isEmpty();
-            Checker.Verdict verdict = HistoryReader.check(history(each.getKey()));
-            System.out.println(each.getKey() + ": " + verdict.totals());
-            assertThat(verdict.isGood())
-                    .as("%s: %s", each.getKey(), verdict.findings())
-                    .isTrue();
+        for (Workload workload : workloads.values()) {
+            workload.verify();
         }
     }
 
