@@ -32,6 +32,25 @@
 
   <build>
     <plugins>
+      <!-- Removes the jars of earlier builds, which would put two versions of a library on the class path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/freshet-${project.version}</directory>
+                  <includes><include>**/*.jar</include></includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId>
         <executions>

@@ -7,13 +7,16 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.Localhost;
 import io.freshet.common.runtime.Threads;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -46,7 +49,8 @@ public final class ConsoleServer implements AutoCloseable {
 
     private static final int CLOSE_TIMEOUT_MS = 2000;
 
-    private final EventLoopGroup eventLoop = new NioEventLoopGroup(1, Threads.factory("freshet-console"));
+    private final EventLoopGroup eventLoop =
+            new MultiThreadIoEventLoopGroup(1, Threads.factory("freshet-console"), NioIoHandler.newFactory());
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final WebRoutes routes;
     /** Signing a handshake takes milliseconds, so it runs here while the event loop serves other clients. Threads start on first use. */
@@ -88,6 +92,7 @@ public final class ConsoleServer implements AutoCloseable {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childHandler(new Initializer());
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         this.listener = bound.channel();

@@ -4,9 +4,10 @@ package io.freshet.objectstore.http;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,9 +49,10 @@ public final class HttpPool implements AutoCloseable {
         int threads = Math.min(
                 maxConnections,
                 Math.max(2, Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors())));
-        this.loops = Epoll.isAvailable()
-                ? new EpollEventLoopGroup(threads, Threads.factory(threadName))
-                : new NioEventLoopGroup(threads, Threads.factory(threadName));
+        this.loops = new MultiThreadIoEventLoopGroup(
+                threads,
+                Threads.factory(threadName),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         this.maxConnections = maxConnections;
         this.writeTimeout = writeTimeout;
         this.clock = clock;

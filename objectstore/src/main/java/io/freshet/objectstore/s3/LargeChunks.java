@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.s3;
 
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,6 +28,7 @@ final class LargeChunks extends ChannelInboundHandlerAdapter {
     static Channel newChannel() {
         Channel channel = new NioSocketChannel();
         channel.config()
+                .setAllocator(PooledByteBufAllocator.DEFAULT)
                 .setRecvByteBufAllocator(
                         new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, CHUNK_BYTES));
         channel.pipeline().addLast(new LargeChunks());

@@ -72,6 +72,7 @@ final class S3Connection implements AutoCloseable {
     }
 
     /** {@code ownedCredentials} are closed with it; closing them twice does no harm. */
+    @SuppressWarnings("deprecation") // the SDK rejects the event loop groups of Netty 4.2
     static S3Connection open(S3Settings settings, String threadName, AwsCredentialsProvider ownedCredentials) {
         EventLoopGroup eventLoops = new NioEventLoopGroup(
                 Math.max(2, Runtime.getRuntime().availableProcessors()), Threads.factory(threadName));

@@ -29,14 +29,15 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
@@ -92,7 +93,8 @@ public final class NettyKafkaServer implements KafkaServer {
                 ? sockets.eventLoops()
                 : Runtime.getRuntime().availableProcessors();
         ThreadFactory factory = Threads.factory("freshet-network");
-        this.eventLoops = epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        this.eventLoops = new MultiThreadIoEventLoopGroup(
+                threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         this.stallChecks = schedulerOn(eventLoops.next())
                 .scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock()));
         LoopIdleness idleness = new LoopIdleness(threads, parts.clock());
