@@ -83,7 +83,6 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <lincheck.version>3.7</lincheck.version>
     <jmh.version>1.37</jmh.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -145,6 +144,7 @@
       </dependency>
 
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -329,7 +329,6 @@
           <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
       <dependency>
         <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version>

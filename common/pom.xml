@@ -13,4 +13,18 @@
   <dependencies>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- For the property tests of other modules. Also built when tests are skipped, because Maven still resolves it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skip>false</skip><includes><include>io/freshet/common/testing/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -15,7 +15,7 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
-    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

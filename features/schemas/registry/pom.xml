@@ -15,6 +15,6 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-formats</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.common.testing.Seeded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class ObjectFormatTest {
@@ -75,33 +73,36 @@ class ObjectFormatTest {
                 .hasMessageContaining("offsets " + second.baseOffset() + " to " + second.endOffset());
     }
 
-    @Property(tries = 300)
-    void anyBytesGiveCorruptAndNothingElse(@ForAll long seed, @ForAll @IntRange(max = 600) int size) {
-        Random random = new Random(seed);
-        byte[] noise = new byte[size];
-        random.nextBytes(noise);
-        assertCorrupt(ByteBuffer.wrap(noise), "Noise");
+    @Test
+    void anyBytesGiveCorruptAndNothingElse() {
+        Seeded.check(300, random -> {
+            int size = Seeded.between(random, 0, 600);
+            byte[] noise = new byte[size];
+            random.nextBytes(noise);
+            assertCorrupt(ByteBuffer.wrap(noise), "Noise");
+        });
     }
 
     /** Damage with its checksums made good again: only the plausibility checks are left to notice it. */
-    @Property(tries = 500)
-    void forgedTailsNeverGiveAnythingButCorrupt(@ForAll long seed) {
-        Random random = new Random(seed);
-        ByteBuffer object = sample();
-        ObjectFooter footer = ObjectFooter.decode(OBJECT_ID, object.limit(), object);
-        int tailStart = (int) footer.trailersPosition();
-        int flips = 1 + random.nextInt(3);
-        for (int i = 0; i < flips; i++) {
-            int at = tailStart + random.nextInt(object.limit() - 12 - tailStart);
-            object.put(at, (byte) (random.nextBoolean() ? random.nextInt() : 0xFF));
-        }
-        forgeChecksums(object, footer);
-        try {
-            ObjectIndex index = ObjectIndex.decode(OBJECT_ID, object.limit(), object);
-            assertThat(index.blocks()).hasSize(footer.blockCount());
-        } catch (FreshetException e) {
-            assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT);
-        }
+    @Test
+    void forgedTailsNeverGiveAnythingButCorrupt() {
+        Seeded.check(500, random -> {
+            ByteBuffer object = sample();
+            ObjectFooter footer = ObjectFooter.decode(OBJECT_ID, object.limit(), object);
+            int tailStart = (int) footer.trailersPosition();
+            int flips = 1 + random.nextInt(3);
+            for (int i = 0; i < flips; i++) {
+                int at = tailStart + random.nextInt(object.limit() - 12 - tailStart);
+                object.put(at, (byte) (random.nextBoolean() ? random.nextInt() : 0xFF));
+            }
+            forgeChecksums(object, footer);
+            try {
+                ObjectIndex index = ObjectIndex.decode(OBJECT_ID, object.limit(), object);
+                assertThat(index.blocks()).hasSize(footer.blockCount());
+            } catch (FreshetException e) {
+                assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT);
+            }
+        });
     }
 
     private static void forgeChecksums(ByteBuffer object, ObjectFooter footer) {
@@ -113,32 +114,33 @@ class ObjectFormatTest {
         object.putInt(footerStart + 56, ObjectFormat.crc(object, footerStart, 56));
     }
 
-    @Property(tries = 200)
-    void segmentsComeBackAsTheyWere(
-            @ForAll long seed,
-            @ForAll @IntRange(max = 6) int streams,
-            @ForAll @IntRange(min = 62, max = 9000) int max) {
-        Random random = new Random(seed);
-        List<SegmentContent> contents = new ArrayList<>();
-        long streamId = -1;
-        for (int i = 0; i < streams; i++) {
-            streamId += 1 + random.nextInt(1000);
-            long start = random.nextLong() >>> (1 + random.nextInt(60)) >>> 1;
-            for (int k = random.nextInt(3); k >= 0; k--) {
-                SegmentContent content = SampleBatches.segment(random, streamId, start, 1 + random.nextInt(12), max);
-                contents.add(content);
-                start = content.endOffset() + random.nextInt(5);
+    @Test
+    void segmentsComeBackAsTheyWere() {
+        Seeded.check(200, random -> {
+            int streams = Seeded.between(random, 0, 6);
+            int max = Seeded.between(random, 62, 9000);
+            List<SegmentContent> contents = new ArrayList<>();
+            long streamId = -1;
+            for (int i = 0; i < streams; i++) {
+                streamId += 1 + random.nextInt(1000);
+                long start = random.nextLong() >>> (1 + random.nextInt(60)) >>> 1;
+                for (int k = random.nextInt(3); k >= 0; k--) {
+                    SegmentContent content =
+                            SampleBatches.segment(random, streamId, start, 1 + random.nextInt(12), max);
+                    contents.add(content);
+                    start = content.endOffset() + random.nextInt(5);
+                }
             }
-        }
-        EncodedObject object = SampleBatches.object(OBJECT_ID, 4096, contents);
-        ByteBuffer whole = SampleBatches.join(object);
-        ObjectIndex index = ObjectIndex.verify(OBJECT_ID, whole);
-        assertThat(index.segments()).hasSize(contents.size());
-        for (int i = 0; i < contents.size(); i++) {
-            assertSame(contents.get(i), index, i, whole);
-            assertThat(index.segments().get(i).segment())
-                    .isEqualTo(object.segments().get(i));
-        }
+            EncodedObject object = SampleBatches.object(OBJECT_ID, 4096, contents);
+            ByteBuffer whole = SampleBatches.join(object);
+            ObjectIndex index = ObjectIndex.verify(OBJECT_ID, whole);
+            assertThat(index.segments()).hasSize(contents.size());
+            for (int i = 0; i < contents.size(); i++) {
+                assertSame(contents.get(i), index, i, whole);
+                assertThat(index.segments().get(i).segment())
+                        .isEqualTo(object.segments().get(i));
+            }
+        });
     }
 
     private static void assertSame(SegmentContent content, ObjectIndex index, int i, ByteBuffer whole) {

@@ -3,44 +3,45 @@ package io.freshet.wal.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.common.testing.Seeded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
 /** Random appends, trims, closes and crashes over many laps against a list. */
 class RingModelTest {
     private static final int OPENINGS = 8;
 
-    @Property(tries = 60)
-    void recoveryReturnsTheModel(@ForAll long seed) {
-        Random random = new Random(seed);
-        byte[] image = new byte[Wals.SMALL_BYTES + random.nextInt(4) * 4096];
-        List<TestEntry.Seen> model = new ArrayList<>();
-        List<TestEntry> unknown = List.of();
-        long nextOffset = 0;
-        for (int opening = 0; opening < OPENINGS; opening++) {
-            MemoryBlockDevice device = new MemoryBlockDevice(image);
-            List<TestEntry.Seen> seen = new ArrayList<>();
-            BlockWal wal = Wals.open(device, seen);
-            assertRecovered(seen, model, unknown);
-            model = seen;
-            unknown = new ArrayList<>();
-            int rounds = random.nextInt(40);
-            for (int round = 0; round < rounds; round++) {
-                appendSome(wal, random, model, nextOffset);
-                nextOffset += 4;
-                trimSome(wal, random, model);
+    @Test
+    void recoveryReturnsTheModel() {
+        Seeded.check(60, random -> {
+            byte[] image = new byte[Wals.SMALL_BYTES + random.nextInt(4) * 4096];
+            List<TestEntry.Seen> model = new ArrayList<>();
+            List<TestEntry> unknown = List.of();
+            long nextOffset = 0;
+            for (int opening = 0; opening < OPENINGS; opening++) {
+                MemoryBlockDevice device = new MemoryBlockDevice(image);
+                List<TestEntry.Seen> seen = new ArrayList<>();
+                BlockWal wal = Wals.open(device, seen);
+                assertRecovered(seen, model, unknown);
+                model = seen;
+                unknown = new ArrayList<>();
+                int rounds = random.nextInt(40);
+                for (int round = 0; round < rounds; round++) {
+                    appendSome(wal, random, model, nextOffset);
+                    nextOffset += 4;
+                    trimSome(wal, random, model);
+                }
+                if (random.nextInt(3) > 0) {
+                    device.failAfter(random.nextInt(2), random.nextInt(9) * random.nextInt(2048));
+                    unknown = crash(wal, random, model, nextOffset);
+                    nextOffset += 8;
+                }
+                wal.close();
+                image = device.image();
             }
-            if (random.nextInt(3) > 0) {
-                device.failAfter(random.nextInt(2), random.nextInt(9) * random.nextInt(2048));
-                unknown = crash(wal, random, model, nextOffset);
-                nextOffset += 8;
-            }
-            wal.close();
-            image = device.image();
-        }
+        });
     }
 
     private static void appendSome(BlockWal wal, Random random, List<TestEntry.Seen> model, long nextOffset) {

@@ -3,6 +3,7 @@ package io.freshet.schemas.registry.avro;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.common.testing.Seeded;
 import io.freshet.schemas.registry.format.ParsedSchema;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,9 +14,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.statistics.Statistics;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.generic.GenericData;
@@ -24,36 +22,38 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class AvroCompatibilityPropertyTest {
-    @Property(tries = 1_500)
-    void whatIsJudgedCompatibleDecodes(@ForAll Random random) throws IOException {
-        long seed = random.nextLong();
-        String writerText = new Generator(seed, random, 0).record("", 3);
-        String readerText = new Generator(seed, random, 8).record("", 3);
-        ParsedSchema parsed = new AvroFormat().parse(readerText, List.of());
-        assertThat(new AvroFormat().parse(parsed.text(), List.of()).identity()).isEqualTo(parsed.identity());
-        List<String> problems = parsed.problemsReading(new AvroFormat().parse(writerText, List.of()));
-        Statistics.collect(
-                readerText.equals(writerText) ? "equal" : problems.isEmpty() ? "compatible" : "incompatible");
-        Statistics.coverage(coverage -> {
-            coverage.check("compatible").percentage(share -> share > 10);
-            coverage.check("incompatible").percentage(share -> share > 20);
-        });
+    @Test
+    void whatIsJudgedCompatibleDecodes() {
+        List<String> outcomes = new ArrayList<>();
+        Seeded.check(1_500, random -> {
+            long seed = random.nextLong();
+            String writerText = new Generator(seed, random, 0).record("", 3);
+            String readerText = new Generator(seed, random, 8).record("", 3);
+            ParsedSchema parsed = new AvroFormat().parse(readerText, List.of());
+            assertThat(new AvroFormat().parse(parsed.text(), List.of()).identity())
+                    .isEqualTo(parsed.identity());
+            List<String> problems = parsed.problemsReading(new AvroFormat().parse(writerText, List.of()));
+            outcomes.add(readerText.equals(writerText) ? "equal" : problems.isEmpty() ? "compatible" : "incompatible");
 
-        Schema writer = new Schema.Parser().parse(writerText);
-        Schema reader = new Schema.Parser().parse(readerText);
-        String pair = "reader " + readerText + "\nwriter " + writerText;
-        if (problems.isEmpty()) {
-            assertThat(isCompatibleForAvro(reader, writer)).as(pair).isTrue();
-            for (int i = 0; i < 10; i++) {
-                assertDecodes(reader, writer, value(writer, random, 4), pair);
+            Schema writer = new Schema.Parser().parse(writerText);
+            Schema reader = new Schema.Parser().parse(readerText);
+            String pair = "reader " + readerText + "\nwriter " + writerText;
+            if (problems.isEmpty()) {
+                assertThat(isCompatibleForAvro(reader, writer)).as(pair).isTrue();
+                for (int i = 0; i < 10; i++) {
+                    assertDecodes(reader, writer, value(writer, random, 4), pair);
+                }
+            } else if (problems.stream().noneMatch(problem -> problem.matches(".*(ALIAS|no branch).*"))) {
+                assertThat(isCompatibleForAvro(reader, writer))
+                        .as("%s\n%s", pair, problems)
+                        .isFalse();
             }
-        } else if (problems.stream().noneMatch(problem -> problem.matches(".*(ALIAS|no branch).*"))) {
-            assertThat(isCompatibleForAvro(reader, writer))
-                    .as("%s\n%s", pair, problems)
-                    .isFalse();
-        }
+        });
+        Seeded.assertCoverage(outcomes, "compatible", 10);
+        Seeded.assertCoverage(outcomes, "incompatible", 20);
     }
 
     private static boolean isCompatibleForAvro(Schema reader, Schema writer) {

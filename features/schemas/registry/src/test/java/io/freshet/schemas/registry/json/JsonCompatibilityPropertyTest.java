@@ -10,7 +10,9 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.OutputFormat;
 import com.networknt.schema.SpecVersion.VersionFlag;
+import io.freshet.common.testing.Seeded;
 import io.freshet.schemas.registry.format.ParsedSchema;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +21,7 @@ import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.statistics.Statistics;
+import org.junit.jupiter.api.Test;
 
 /** Schemas and values share a few names, strings and numbers, so that random values often hit the difference between two schemas. */
 class JsonCompatibilityPropertyTest {
@@ -31,40 +31,43 @@ class JsonCompatibilityPropertyTest {
     };
     private static final List<JsonNode> VALUES = values();
 
-    @Property(tries = 800)
-    void whatIsJudgedCompatibleValidates(@ForAll Random random) {
-        long seed = random.nextLong();
-        boolean isModern = random.nextBoolean();
-        String writerText = new Generator(seed, random, 0, isModern).document();
-        String readerText = writerText;
-        while (readerText.equals(writerText)) {
-            readerText = new Generator(seed, random, 4, isModern).document();
-        }
-        ParsedSchema parsed = new JsonSchemaFormat().parse(writerText, List.of());
-        assertThat(parsed.normalized().problemsReading(parsed)).as(writerText).isEmpty();
-
-        String verdict = "incompatible";
-        if (new JsonSchemaFormat()
-                .parse(readerText, List.of())
-                .problemsReading(parsed)
-                .isEmpty()) {
-            JsonSchema writer = VALIDATORS.getSchema(writerText);
-            JsonSchema reader = VALIDATORS.getSchema(readerText);
-            List<JsonNode> written = VALUES.stream()
-                    .filter(value -> writer.validate(value, OutputFormat.BOOLEAN))
-                    .toList();
-            assertThat(written.stream()
-                            .filter(value -> !reader.validate(value, OutputFormat.BOOLEAN))
-                            .limit(3))
-                    .as("reader %s%nwriter %s", readerText, writerText)
+    @Test
+    void whatIsJudgedCompatibleValidates() {
+        List<String> outcomes = new ArrayList<>();
+        Seeded.check(800, random -> {
+            long seed = random.nextLong();
+            boolean isModern = random.nextBoolean();
+            String writerText = new Generator(seed, random, 0, isModern).document();
+            String readerText = writerText;
+            while (readerText.equals(writerText)) {
+                readerText = new Generator(seed, random, 4, isModern).document();
+            }
+            ParsedSchema parsed = new JsonSchemaFormat().parse(writerText, List.of());
+            assertThat(parsed.normalized().problemsReading(parsed))
+                    .as(writerText)
                     .isEmpty();
-            verdict = written.isEmpty() ? "no values" : "compatible";
-        }
-        Statistics.collect(verdict);
-        Statistics.coverage(coverage -> {
-            coverage.check("compatible").percentage(share -> share > 20);
-            coverage.check("incompatible").percentage(share -> share > 20);
+
+            String verdict = "incompatible";
+            if (new JsonSchemaFormat()
+                    .parse(readerText, List.of())
+                    .problemsReading(parsed)
+                    .isEmpty()) {
+                JsonSchema writer = VALIDATORS.getSchema(writerText);
+                JsonSchema reader = VALIDATORS.getSchema(readerText);
+                List<JsonNode> written = VALUES.stream()
+                        .filter(value -> writer.validate(value, OutputFormat.BOOLEAN))
+                        .toList();
+                assertThat(written.stream()
+                                .filter(value -> !reader.validate(value, OutputFormat.BOOLEAN))
+                                .limit(3))
+                        .as("reader %s%nwriter %s", readerText, writerText)
+                        .isEmpty();
+                verdict = written.isEmpty() ? "no values" : "compatible";
+            }
+            outcomes.add(verdict);
         });
+        Seeded.assertCoverage(outcomes, "compatible", 20);
+        Seeded.assertCoverage(outcomes, "incompatible", 20);
     }
 
     private static List<JsonNode> values() {

@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.freshet.common.testing.Seeded;
 import io.freshet.schemas.registry.format.ParsedSchema;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,9 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.statistics.Statistics;
+import org.junit.jupiter.api.Test;
 
 /** Whatever is judged compatible decodes the writer's records with protobuf-java, and keeps the values of the fields that both have. */
 class ProtobufEvolutionTest {
@@ -158,32 +157,37 @@ class ProtobufEvolutionTest {
         }
     }
 
-    @Property(tries = 1500)
-    void compatibleSchemasDecodeRecords(@ForAll Random random) throws IOException, DescriptorValidationException {
-        Version first = Version.any(random);
-        Version second = random.nextBoolean()
-                ? first.changed(random)
-                : first.changed(random).changed(random);
-        ParsedSchema writer = new ProtobufFormat().parse(first.text(), List.of());
-        ParsedSchema reader = new ProtobufFormat().parse(second.text(), List.of());
+    @Test
+    void compatibleSchemasDecodeRecords() {
+        List<String> outcomes = new ArrayList<>();
+        Seeded.check(1500, random -> {
+            Version first = Version.any(random);
+            Version second = random.nextBoolean()
+                    ? first.changed(random)
+                    : first.changed(random).changed(random);
+            ParsedSchema writer = new ProtobufFormat().parse(first.text(), List.of());
+            ParsedSchema reader = new ProtobufFormat().parse(second.text(), List.of());
 
-        boolean isCompatible = reader.problemsReading(writer).isEmpty();
+            boolean isCompatible = reader.problemsReading(writer).isEmpty();
 
-        Statistics.collect(
-                writer.identity().equals(reader.identity()) ? "same" : isCompatible ? "compatible" : "incompatible");
-        Statistics.coverage(coverage -> {
-            coverage.check("compatible").percentage(share -> share > 20);
-            coverage.check("incompatible").percentage(share -> share > 20);
-        });
-        if (isCompatible) {
-            List<Descriptor> readers = messages(reader);
-            for (Descriptor type : messages(writer)) {
-                for (int i = 0; i < 4; i++) {
-                    Message written = record(type, random);
-                    assertKept(written, DynamicMessage.parseFrom(readers.get(type.getIndex()), written.toByteString()));
+            outcomes.add(
+                    writer.identity().equals(reader.identity())
+                            ? "same"
+                            : isCompatible ? "compatible" : "incompatible");
+            if (isCompatible) {
+                List<Descriptor> readers = messages(reader);
+                for (Descriptor type : messages(writer)) {
+                    for (int i = 0; i < 4; i++) {
+                        Message written = record(type, random);
+                        assertKept(
+                                written,
+                                DynamicMessage.parseFrom(readers.get(type.getIndex()), written.toByteString()));
+                    }
                 }
             }
-        }
+        });
+        Seeded.assertCoverage(outcomes, "compatible", 20);
+        Seeded.assertCoverage(outcomes, "incompatible", 20);
     }
 
     private static List<Descriptor> messages(ParsedSchema schema) throws IOException, DescriptorValidationException {
