@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet</groupId>
   <artifactId>freshet</artifactId>
-  <version>0.4.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Freshet</name>
   <description>A Kafka-compatible streaming server whose data lives on shared storage.</description>
@@ -49,6 +49,9 @@
   </modules>
 
   <properties>
+    <!-- The version of Freshet. tests/deploy/chart.sh checks that the Helm chart's Chart.yaml has the same. -->
+    <revision>0.5.0-SNAPSHOT</revision>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -443,6 +446,18 @@
               </rules>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <!-- Maven 3 would install POMs in which the revision is unresolved. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution><phase>verify</phase><goals><goal>flatten</goal></goals></execution>
         </executions>
       </plugin>
       <plugin>

@@ -33,6 +33,11 @@ freshet_java() {
   fi
 }
 
+# Prints the version of the source tree $1.
+freshet_version() {
+  sed -n 's|.*<revision>\(.*\)</revision>.*|\1|p' "$1/pom.xml"
+}
+
 # Sets JAVA and FRESHET_DIST, the directory that contains lib/. In a source tree, it first builds the distribution of the current
 # version if that is missing or older than the sources. Distributions of other versions are ignored.
 freshet_home() {
@@ -45,7 +50,7 @@ freshet_home() {
     return
   fi
   local name archive
-  name=freshet-$(sed -n '/<version>/{s|.*<version>\(.*\)</version>.*|\1|p;q;}' "$root/pom.xml")
+  name=freshet-$(freshet_version "$root")
   archive=$root/bin/target/$name.tgz
   FRESHET_DIST=$root/bin/target/$name/$name
   if [ ! -f "$archive" ] || [ ! -d "$FRESHET_DIST/lib" ] || freshet_stale "$root" "$archive" "$root/tests"; then

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.freshet</groupId>
     <artifactId>freshet</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>freshet-metadata</artifactId>
   <name>Freshet: metadata</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.freshet</groupId>
     <artifactId>freshet</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>freshet-rpc</artifactId>
   <name>Freshet: calls between nodes</name>

@@ -18,8 +18,11 @@ rejects() {
 output=$(helm lint --strict "$chart" --kube-version 1.34.0 "${least[@]}" 2>&1) || fail "$output"
 output=$(helm lint --strict "$chart" --kube-version 1.34.0 "${all[@]}" 2>&1) || fail "$output"
 
+version=$(. "$root/bin/freshet-env.sh"; freshet_version "$root")
+grep -qxF "version: $version" "$chart/Chart.yaml" || fail "Set version and appVersion in Chart.yaml to $version, as in pom.xml"
+
 render "${least[@]}"
-has "localhost/freshet:$(sed -n '/<version>/{s|.*<version>\(.*\)</version>.*|\1|p;q;}' "$root/pom.xml")\""
+has "localhost/freshet:$version\""
 count 2 '^  replicas:'
 count 1 'volumeClaimTemplates:'
 has 'wal.lanes=s3\n'

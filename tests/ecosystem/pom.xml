@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet.ecosystem</groupId>
   <artifactId>ecosystem</artifactId>
-  <version>0.4.0</version>
+  <version>0</version>
   <packaging>pom</packaging>
   <name>Freshet: programs of the ecosystem</name>
   <description>Each product runs on the class path that it asks for: nothing here inherits the versions of the server. run.sh runs them.</description>

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet</groupId>
   <artifactId>bench-kafka</artifactId>
-  <version>0.4.0</version>
+  <version>0</version>
   <packaging>pom</packaging>
   <name>Apache Kafka, to compare with</name>
   <dependencyManagement>

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet</groupId>
   <artifactId>bench-mirrormaker</artifactId>
-  <version>0.4.0</version>
+  <version>0</version>
   <packaging>pom</packaging>
   <name>MirrorMaker 2 for the link benchmark</name>
   <dependencies>

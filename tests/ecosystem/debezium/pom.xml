@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.freshet.ecosystem</groupId>
     <artifactId>ecosystem</artifactId>
-    <version>0.4.0</version>
+    <version>0</version>
   </parent>
   <artifactId>debezium</artifactId>
   <name>Debezium</name>

@@ -28,7 +28,8 @@ class SourceTreeScriptsTest {
         Files.writeString(root.resolve("pom.xml"), """
                 <project>
                   <modelVersion>4.0.0</modelVersion>
-                  <version>0.3.0</version>
+                  <version>${revision}</version>
+                  <properties><revision>0.3.0</revision></properties>
                   <dependency><version>9.9</version></dependency>
                 </project>
                 """);
