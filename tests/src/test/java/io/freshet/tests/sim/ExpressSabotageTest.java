@@ -98,31 +98,33 @@ class ExpressSabotageTest {
         };
     }
 
-    private void requireFound(String what, String violation, Sabotage sabotage) {
+    /** @param firstSeed the seed that last found the bug; the search continues with all others */
+    private void requireFound(String what, int firstSeed, String violation, Sabotage sabotage) {
         String found = null;
         try (StatePool states = new StatePool(directory)) {
-            int seed = 1;
-            for (; found == null && seed <= MAX_SEEDS; seed++) {
+            int seed = firstSeed;
+            for (int tried = 0; found == null && tried < MAX_SEEDS; tried++) {
+                seed = (firstSeed - 1 + tried) % MAX_SEEDS + 1;
                 found = Simulation.runOnBuckets(seed, sabotage, states, null).violation();
             }
-            System.out.println("Sabotage found at seed " + (seed - 1) + ": " + what + ": " + found);
+            System.out.println("Sabotage found at seed " + seed + ": " + what + ": " + found);
         }
         assertThat(found).as(what).containsPattern(violation);
     }
 
     @Test
     void findsThatOneCopyAcknowledges() {
-        requireFound("one copy acknowledges", "Invariant 2", firstStoreDecides(false));
+        requireFound("one copy acknowledges", 1, "Invariant 2", firstStoreDecides(false));
     }
 
     @Test
     void findsThatOneFenceEnds() {
-        requireFound("one fence ends", "Invariant 3", firstStoreDecides(true));
+        requireFound("one fence ends", 1, "Invariant 3", firstStoreDecides(true));
     }
 
     @Test
     void findsThatOnlySlotsSeenTwiceCount() {
-        requireFound("only slots seen twice count", "Invariant 3", new Sabotage() {
+        requireFound("only slots seen twice count", 2, "Invariant 3", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 WalBuckets buckets = Objects.requireNonNull(world.buckets());
@@ -153,7 +155,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatNoCopyIsCreated() {
-        requireFound("no copy", "Invariant 5", new Sabotage() {
+        requireFound("no copy", 2, "Invariant 5", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 ObjectStore main = lying(
@@ -168,7 +170,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatMarksAreIgnored() {
-        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged|is missing", new Sabotage() {
+        requireFound("marks are ignored", 15, "Invariant [35]|is gone|was acknowledged|is missing", new Sabotage() {
             @Override
             public boolean checksMarks() {
                 return false;
@@ -179,7 +181,7 @@ class ExpressSabotageTest {
     @Test
     @Slow.Simulation
     void findsThatTwoFencesDoNotWaitForTheLease() {
-        requireFound("no wait for the lease", "Invariant 3", new Sabotage() {
+        requireFound("no wait for the lease", 231, "Invariant 3", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 return new WalStores(real.main(), real.opener(), real.owner(), 0);

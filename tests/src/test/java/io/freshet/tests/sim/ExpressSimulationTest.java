@@ -61,8 +61,8 @@ class ExpressSimulationTest {
     @Slow.Simulation
     void freshSeedsViolateNothing() {
         try (StatePool states = new StatePool(directory)) {
-            long endMs = System.currentTimeMillis() + FRESH_MS;
-            for (long seed = System.currentTimeMillis() * 1_000_003L; System.currentTimeMillis() < endMs; seed++) {
+            long endMs = CpuTime.ofThreadMs() + FRESH_MS;
+            for (long seed = System.currentTimeMillis() * 1_000_003L; CpuTime.ofThreadMs() < endMs; seed++) {
                 requireFine(seed, states);
             }
         }

@@ -39,11 +39,17 @@ class SabotageTest {
     Path directory;
 
     private void requireFound(String what, Sabotage sabotage) {
+        requireFound(what, 1, sabotage);
+    }
+
+    /** @param firstSeed the seed that last found the bug; the search continues with all others */
+    private void requireFound(String what, int firstSeed, Sabotage sabotage) {
         try (StatePool states = new StatePool(directory)) {
-            for (int seed = 1; seed <= MAX_SEEDS; seed++) {
+            for (int tried = 0; tried < MAX_SEEDS; tried++) {
+                int seed = (firstSeed - 1 + tried) % MAX_SEEDS + 1;
                 Outcome outcome = Simulation.run(seed, sabotage, states, null);
                 if (outcome.violation() != null) {
-                    System.out.println("Sabotage found after " + seed + " seeds: " + what + ": " + outcome.violation());
+                    System.out.println("Sabotage found at seed " + seed + ": " + what + ": " + outcome.violation());
                     return;
                 }
             }
@@ -63,7 +69,7 @@ class SabotageTest {
 
     @Test
     void findsAMergeThatIsCommittedBeforeItsObjectIsComplete() {
-        requireFound("compaction: commit before the upload completes", new Sabotage() {
+        requireFound("compaction: commit before the upload completes", 38, new Sabotage() {
             @Override
             public ObjectStore store(ObjectStore real) {
                 return (ObjectStore) Proxy.newProxyInstance(
@@ -157,7 +163,7 @@ class SabotageTest {
 
     @Test
     void findsAReaderThatDoesNotCheckWhatItReads() {
-        requireFound("reader: no checksum is compared", new Sabotage() {
+        requireFound("reader: no checksum is compared", 4, new Sabotage() {
             @Override
             public io.freshet.storage.read.SegmentReader reader(
                     io.freshet.storage.read.SegmentReader real, SimRandom random) {

@@ -89,9 +89,9 @@ class SimulationTest {
     @Slow.Simulation
     void freshSeedsViolateNothing() {
         try (StatePool states = new StatePool(directory)) {
-            long endMs = System.currentTimeMillis() + FRESH_MS;
+            long endMs = CpuTime.ofThreadMs() + FRESH_MS;
             long seed = System.currentTimeMillis() * 1_000_003L;
-            for (; System.currentTimeMillis() < endMs; seed++) {
+            for (; CpuTime.ofThreadMs() < endMs; seed++) {
                 requireFine(Simulation.run(seed, Sabotage.NONE, states, null));
             }
         }

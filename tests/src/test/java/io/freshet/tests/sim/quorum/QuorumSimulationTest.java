@@ -4,6 +4,7 @@ package io.freshet.tests.sim.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.Slow;
+import io.freshet.tests.sim.CpuTime;
 import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Simulated;
@@ -97,9 +98,9 @@ class QuorumSimulationTest {
     @Slow.Simulation
     void freshSeedsViolateNothing() {
         try (StatePool states = new StatePool(directory)) {
-            long endMs = System.currentTimeMillis() + FRESH_MS;
+            long endMs = CpuTime.ofThreadMs() + FRESH_MS;
             long seed = System.currentTimeMillis() * 1_000_003L;
-            for (; System.currentTimeMillis() < endMs; seed++) {
+            for (; CpuTime.ofThreadMs() < endMs; seed++) {
                 requireFine(QuorumSimulation.run(seed, QuorumSabotage.NONE, states, null));
             }
         }

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 class TrimSabotageTest {
     private static final int MAX_SEEDS = 30;
 
+    /** The seed that last found both bugs. */
+    private static final int FIRST_SEED = 2;
+
     @TempDir
     Path directory;
 
@@ -63,11 +66,11 @@ class TrimSabotageTest {
 
     private String firstViolation(Sabotage sabotage) {
         try (StatePool states = new StatePool(directory)) {
-            for (int seed = 1; seed <= MAX_SEEDS; seed++) {
+            for (int seed = FIRST_SEED; seed < FIRST_SEED + MAX_SEEDS; seed++) {
                 String violation = WholeSimulation.run(seed, QuorumSabotage.NONE, sabotage, states, null)
                         .violation();
                 if (violation != null) {
-                    System.out.println("Sabotage found after " + seed + " seeds: " + violation);
+                    System.out.println("Sabotage found at seed " + seed + ": " + violation);
                     return violation;
                 }
             }

@@ -111,7 +111,7 @@ class WholeSabotageTest {
                 return true;
             }
         };
-        String violation = found("fence: put instead of put-if-absent", withoutLeases, new Sabotage() {
+        String violation = found("fence: put instead of put-if-absent", 2, withoutLeases, new Sabotage() {
             @Override
             public boolean putsAlways() {
                 return true;
@@ -123,17 +123,18 @@ class WholeSabotageTest {
     /** The information about aborted transactions is lost once their records are in an object. */
     @Test
     void findsAbortedTransactionsThatAreForgotten() {
-        String violation = found("transactions: objects forget what was aborted", QuorumSabotage.NONE, new Sabotage() {
-            @Override
-            public SegmentReader reader(SegmentReader real, SimRandom random) {
-                return changed(
-                        SegmentReader.class,
-                        real,
-                        "checkpoint",
-                        read -> ((CompletableFuture<?>) read)
-                                .thenApply(found -> withoutAborted((SegmentCheckpoint) found)));
-            }
-        });
+        String violation =
+                found("transactions: objects forget what was aborted", 2, QuorumSabotage.NONE, new Sabotage() {
+                    @Override
+                    public SegmentReader reader(SegmentReader real, SimRandom random) {
+                        return changed(
+                                SegmentReader.class,
+                                real,
+                                "checkpoint",
+                                read -> ((CompletableFuture<?>) read)
+                                        .thenApply(found -> withoutAborted((SegmentCheckpoint) found)));
+                    }
+                });
         assertThat(violation).contains("was read as committed");
     }
 
@@ -145,6 +146,7 @@ class WholeSabotageTest {
     void findsALeaseThatIsNotHonoured() {
         String violation = found(
                 "lease: a broker goes on when it is over",
+                2,
                 new QuorumSabotage() {
                     @Override
                     public boolean ignoresLeases() {
@@ -168,7 +170,7 @@ class WholeSabotageTest {
 
     @Test
     void findsACoordinatorThatIgnoresItsLease() {
-        String violation = found("lease: a coordinator continues without it", 14, QuorumSabotage.NONE, new Sabotage() {
+        String violation = found("lease: a coordinator continues without it", 16, QuorumSabotage.NONE, new Sabotage() {
             @Override
             public boolean leasesCoordinators() {
                 return false;
