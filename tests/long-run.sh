@@ -35,7 +35,7 @@ system_tests() {
 run_system() {
   local classes
   classes=$(grep -rlx --include='*.java' ' *@LongRun' tests/src features | sed 's|.*/||; s|\.java$||' | grep -vx SoakST | paste -sd,)
-  system_tests "$classes"
+  system_tests "$classes" -Dtest.tags=long
 }
 run_soak() {
   tests/clients/install-python.sh && tests/clients/install-python.sh aiokafka &&

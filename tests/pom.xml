@@ -14,6 +14,14 @@
   <properties>
     <!-- -Dtest.forks=1 runs one test class at a time. -->
     <test.forks>2</test.forks>
+    <!-- The shards of .ci/run select executions with these properties. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
+    <skip.unit>${skipTests}</skip.unit>
+    <skip.simulations>${skipTests}</skip.simulations>
+    <skip.integration>${skipITs}</skip.integration>
+    <skip.alone>${skipITs}</skip.alone>
+    <skip.kerberos>${skipITs}</skip.kerberos>
   </properties>
 
   <dependencies>
@@ -91,7 +99,10 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><excludedGroups>simulated</excludedGroups></configuration>
+            <configuration>
+              <excludedGroups>simulated</excludedGroups>
+              <skipTests>${skip.unit}</skipTests>
+            </configuration>
           </execution>
           <execution>
             <!-- Kafka's Raft client iterates over hash sets. Constant identity hash codes make a seed determine the whole run. -->
@@ -99,8 +110,9 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <excludedGroups>!simulated</excludedGroups>
+              <skipTests>${skip.simulations}</skipTests>
               <forkCount>${test.forks}</forkCount>
-              <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
+              <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
             </configuration>
           </execution>
         </executions>
@@ -121,6 +133,8 @@
             <id>default</id>
             <configuration>
               <excludedGroups>alone | kerberos</excludedGroups>
+              <skipITs>${skip.integration}</skipITs>
+              <summaryFile>${project.build.directory}/failsafe-reports/summary-integration.xml</summaryFile>
               <forkCount>${test.forks}</forkCount>
               <environmentVariables>
                 <!-- Inherited by the servers and tools that tests start. -->
@@ -130,9 +144,11 @@
           </execution>
           <execution>
             <id>alone</id>
-            <goals><goal>integration-test</goal></goals>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <excludedGroups>!alone</excludedGroups>
+              <skipITs>${skip.alone}</skipITs>
+              <summaryFile>${project.build.directory}/failsafe-reports/summary-alone.xml</summaryFile>
               <!-- Netty reports leaks for the whole JVM, including the payloads of a slot whose request outlives its server. -->
               <reuseForks>false</reuseForks>
               <!-- These classes assert time bounds and run heavy loads, so servers keep the JIT compilers of a release. -->
@@ -143,8 +159,12 @@
           <execution>
             <!-- A JVM keeps the first Kerberos configuration that it reads, and the table tests read one. -->
             <id>kerberos</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration><excludedGroups>!kerberos</excludedGroups></configuration>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <excludedGroups>!kerberos</excludedGroups>
+              <skipITs>${skip.kerberos}</skipITs>
+              <summaryFile>${project.build.directory}/failsafe-reports/summary-kerberos.xml</summaryFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A table advances while other threads want all of the CPU. */
 @Slow.Tables
+@RunsAlone
 @EnabledOnOs(OS.LINUX)
 class BusyMachineTablesST {
     private static final int ROWS = 20_000;

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.nemesis.CheckerMain;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,8 +96,10 @@ class ZoneCheckerST {
                         "--override",
                         "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000")
                 .forEach((option, value) -> command.addAll(List.of(option, value.toString())));
-        Command run = Command.exec(
-                seconds + 900, Map.of("CLASSPATH", directory.resolve("planted").toString()), command);
+        // CLASSPATH disables the class archive of the nodes.
+        Path planted = directory.resolve("planted");
+        Map<String, String> environment = Files.exists(planted) ? Map.of("CLASSPATH", planted.toString()) : Map.of();
+        Command run = Command.exec(seconds + 900, environment, command);
         System.out.println(run.output());
         System.out.println(run.errors());
         return run;

@@ -1,0 +1,54 @@
+# Runs one command of the other workflows on Debian 12, whose packages .ci/install uses.
+name: Tests
+
+on:
+  workflow_call:
+    inputs:
+      command:
+        type: string
+        required: true
+      name:
+        description: A name for the reports that is unique in the run
+        type: string
+        required: true
+      minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    container:
+      image: node:20-bookworm
+      options: --init --privileged --shm-size 1g # tests kill process trees, create network namespaces and start a browser
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade tests build the previous release
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ inputs.name }}-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - run: ${{ inputs.command }}
+      - uses: actions/upload-artifact@v4
+        if: failure() || cancelled()
+        with:
+          name: ${{ inputs.name }}
+          retention-days: 14
+          path: |
+            target/ci
+            target/reports-*.tgz
+            **/target/*-reports
