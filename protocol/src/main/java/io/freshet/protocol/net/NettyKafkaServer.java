@@ -29,7 +29,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -93,8 +92,8 @@ public final class NettyKafkaServer implements KafkaServer {
                 ? sockets.eventLoops()
                 : Runtime.getRuntime().availableProcessors();
         ThreadFactory factory = Threads.factory("freshet-network");
-        this.eventLoops = new MultiThreadIoEventLoopGroup(
-                threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this.eventLoops =
+                new FairEventLoops(threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         this.stallChecks = schedulerOn(eventLoops.next())
                 .scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock()));
         LoopIdleness idleness = new LoopIdleness(threads, parts.clock());
