@@ -45,6 +45,7 @@
     <module>bin</module>
     <module>tests</module>
     <module>tests/jmh</module>
+    <module>tests/kit</module>
     <module>tests/oracle</module>
   </modules>
 
@@ -112,8 +113,10 @@
     <!-- The JUnit tag expression that selects the tier; the profiles below change it. See tests/design/testing.md. -->
     <test.tags>!slow</test.tags>
     <oracle.skip>true</oracle.skip>
+    <!-- A leak report shows the allocation and this many accesses. Recording an access costs a stack trace. -->
+    <test.leak.records>0</test.leak.records>
     <test.jdk.args/>
-    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED ${test.jdk.args}</test.jvm.args>
+    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leak.records} -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED ${test.jdk.args}</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -148,6 +151,7 @@
 
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

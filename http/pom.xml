@@ -15,5 +15,6 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -24,6 +24,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>ssooidc</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-localstack</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

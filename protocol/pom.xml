@@ -16,5 +16,6 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

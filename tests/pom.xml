@@ -25,6 +25,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId></dependency>
@@ -37,6 +38,8 @@
     <dependency><groupId>io.openlineage</groupId><artifactId>openlineage-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
     <!-- Only for the build order: system tests start the packaged distribution. -->
     <dependency>
       <groupId>io.freshet</groupId><artifactId>freshet-dist</artifactId><version>${project.version}</version><type>pom</type>
@@ -123,8 +126,6 @@
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <freshet.dist>${project.basedir}/../bin/target/freshet-${project.version}/freshet-${project.version}</freshet.dist>
-            <!-- Maven resolves a value that consists only of this expression to nothing. -->
-            <freshet.fork>0${surefire.forkNumber}</freshet.fork>
           </systemPropertyVariables>
         </configuration>
         <!-- Each class runs in exactly one execution, also when it is selected by name. -->

@@ -42,5 +42,5 @@ fi
 rm -rf "$WORK"
 # The direct memory holds the bucket: both topics, and the objects that await deletion.
 exec "$JAVA" -Xmx512m -XX:+UseSerialGC -XX:MaxDirectMemorySize=$((REPLAY_MIB + RETAINED_MIB + 7168))m \
-  -cp "$DIST/lib/*:${BENCH_CLASSES:-$root/tests/target/classes}" -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
+  -cp "$DIST/lib/*:${BENCH_CLASSES:-$root/tests/target/classes}:$root/tests/kit/target/classes" -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
   io.freshet.tests.bench.CapacityBench

@@ -4,6 +4,8 @@ package io.freshet.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.BufferLeaks;
+import io.freshet.tests.kit.Incidents;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -166,7 +168,7 @@ class ServerMemoryTest extends ServerOnSockets {
     @Test
     void theLeakDetectionOfTheseTestsSeesALeak() {
         assertThat(PooledByteBufAllocator.DEFAULT.directBuffer(16).isDirect()).isTrue();
-        BufferLeaks.collectGarbage();
-        assertThat(BufferLeaks.takeReports()).hasSize(1);
+        BufferLeaks.detect();
+        assertThat(Incidents.takeExcept()).hasSize(1);
     }
 }

@@ -28,9 +28,7 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 
 /** A front end that a test talks to over raw sockets; after each test it must have nothing left in memory. */
 abstract class ServerOnSockets {
@@ -42,16 +40,6 @@ abstract class ServerOnSockets {
     KafkaServer server;
 
     int port;
-
-    @BeforeAll
-    static void recordLeaks() {
-        BufferLeaks.install();
-    }
-
-    @AfterAll
-    static void noLeaks() {
-        BufferLeaks.assertNone();
-    }
 
     @AfterEach
     void stop() {

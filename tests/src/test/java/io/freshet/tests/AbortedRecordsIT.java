@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,15 +42,13 @@ class AbortedRecordsIT {
     /** What committed transactions wrote, by offset. */
     private final TreeMap<Long, String> expected = new TreeMap<>();
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private Clients clients;
 
     @BeforeEach
     void start() {
-        server = SmallServer.start(
+        server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of(
                         "undo.retention.ms", "0",
                         "storage.upload.interval.ms", "100",

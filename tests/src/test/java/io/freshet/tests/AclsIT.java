@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,8 +57,7 @@ class AclsIT {
 
     @Test
     void holdsFromTheFirstRequestAfterARestart() throws Exception {
-        try (SmallServer server =
-                        SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), OPEN_AT_FIRST);
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), OPEN_AT_FIRST);
                 Admin admin = admin(server)) {
             get(admin.createTopics(Stream.of("sales-eu", "sales-us", "wages")
                             .map(name -> new NewTopic(name, 1, (short) 1))
@@ -73,7 +73,7 @@ class AclsIT {
                     .as("an ACL holds as soon as it is acknowledged, and what it does not allow is refused")
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
         }
-        try (SmallServer server = SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), AUTHORIZER);
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), AUTHORIZER);
                 Admin admin = admin(server)) {
             assertThat(get(admin.listTopics().names())).containsExactly("sales-eu");
             assertThat(get(admin.describeTopics(
@@ -98,8 +98,7 @@ class AclsIT {
     void listsAndDeletesAclsForThoseWhoMay() throws Exception {
         AclBinding first = allow(ResourceType.TOPIC, "a", PatternType.LITERAL, AclOperation.WRITE);
         AclBinding second = allow(ResourceType.TOPIC, "b", PatternType.LITERAL, AclOperation.WRITE);
-        try (SmallServer server =
-                        SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), OPEN_AT_FIRST);
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), OPEN_AT_FIRST);
                 Admin admin = admin(server)) {
             get(admin.createAcls(List.of(first, second)).all());
             assertThat(get(admin.describeAcls(AclBindingFilter.ANY).values())).containsExactlyInAnyOrder(first, second);
@@ -110,7 +109,7 @@ class AclsIT {
 
     @Test
     void rejectsAclsThatNobodyWouldLookAt() throws Exception {
-        try (SmallServer server = SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), Map.of());
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), Map.of());
                 Admin admin = admin(server)) {
             assertThatThrownBy(() -> get(admin.createAcls(List.of(deny("t"))).all()))
                     .hasCauseInstanceOf(SecurityDisabledException.class);
@@ -122,7 +121,7 @@ class AclsIT {
 
     @Test
     void keepsGroupsFromThoseWhoMayNotReadThem() throws Exception {
-        try (SmallServer server = SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), AUTHORIZER)) {
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), AUTHORIZER)) {
             assertThatThrownBy(() -> consume(server, "t"))
                     .isInstanceOfAny(GroupAuthorizationException.class, TopicAuthorizationException.class);
         }
@@ -130,7 +129,7 @@ class AclsIT {
 
     @Test
     void holdsOnEveryBrokerOnceItIsCommitted() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(data, 2, OPEN_AT_FIRST);
+        try (EmbeddedCluster brokers = new EmbeddedCluster(data, 2, OPEN_AT_FIRST);
                 KafkaProducer<String, String> producer = producer(brokers.bootstrap())) {
             brokers.createTopic("one", 1, 1);
             brokers.createTopic("two", 1, 2);
@@ -148,8 +147,7 @@ class AclsIT {
 
     @Test
     void aMembersPatternMeansOnlyTopicsThatItMaySee() throws Exception {
-        try (SmallServer server =
-                        SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), OPEN_AT_FIRST);
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), OPEN_AT_FIRST);
                 Admin admin = admin(server)) {
             get(admin.createTopics(Stream.of("sales-eu", "sales-us")
                             .map(name -> new NewTopic(name, 1, (short) 1))
@@ -181,7 +179,7 @@ class AclsIT {
                 new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.DENY));
     }
 
-    private static Admin admin(SmallServer server) {
+    private static Admin admin(EmbeddedServer server) {
         return Admin.create(Map.of("bootstrap.servers", server.bootstrap()));
     }
 
@@ -189,7 +187,7 @@ class AclsIT {
         return future.get(30, TimeUnit.SECONDS);
     }
 
-    private static void produce(SmallServer server, String topic) throws Exception {
+    private static void produce(EmbeddedServer server, String topic) throws Exception {
         try (KafkaProducer<String, String> producer = producer(server.bootstrap())) {
             get(producer.send(new ProducerRecord<>(topic, "v")));
         }
@@ -202,7 +200,7 @@ class AclsIT {
                 new StringSerializer());
     }
 
-    private static ConsumerRecords<String, String> consume(SmallServer server, String topic) {
+    private static ConsumerRecords<String, String> consume(EmbeddedServer server, String topic) {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", server.bootstrap(), "group.id", "g", "auto.offset.reset", "earliest"),
                 new StringDeserializer(),

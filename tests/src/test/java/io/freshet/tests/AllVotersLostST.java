@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The drill "all voters lost": a secured cluster on an S3 server is killed under load, and restored from the bucket alone. */
 @Slow.Cluster
 @Slow.Storage
-@LongRun
 class AllVotersLostST {
     private static final String BUCKET = "cluster";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -64,12 +64,10 @@ class AllVotersLostST {
     void everythingAcknowledgedComesBack() throws Exception {
         Certificates certificates = new Certificates(temp.resolve("keys"));
         try (Store s3 = Store.start(temp.resolve("s3"), BUCKET);
-                Cluster cluster = Cluster.start(
-                        FreshetProcess.distribution(),
-                        temp.resolve("nodes"),
-                        3,
-                        settings(s3, certificates),
-                        s3.credentials())) {
+                Cluster cluster = Cluster.of(temp.resolve("nodes"), 3)
+                        .settings(settings(s3, certificates))
+                        .environment(s3.credentials())
+                        .start()) {
             Map<String, String> superUser = authentication(certificates, "PLAIN", PLAIN, "node");
             Clients operator = new Clients(cluster.bootstrap(), superUser);
             Clients application =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.tests.badinput.AmplificationFuzzer;
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +57,7 @@ class AuditLogST {
                 beDenied(admin);
             }
             server.stop();
-            log = Files.readString(server.errors());
+            log = Files.readString(server.logFile());
         }
 
         assertThat(log)

@@ -4,6 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -36,11 +39,12 @@ class AutoFormatST {
     @TempDir
     Path temp;
 
-    private final Map<Integer, Process> nodes = new HashMap<>();
+    private final Map<Integer, ServerProcess> nodes = new HashMap<>();
     private int firstPort;
 
     @AfterEach
     void stop() throws Exception {
+        nodes.values().forEach(ServerProcess::unwatch);
         for (int id : nodes.keySet()) {
             kill(id);
             System.out.println("Log of node " + id + ":\n" + Files.readString(log(id)));
@@ -49,7 +53,7 @@ class AutoFormatST {
 
     @Test
     void lostVolumesLoseNothing() throws Exception {
-        firstPort = FreshetProcess.freePort();
+        firstPort = Ports.free();
         for (int id = 0; id <= 3; id++) {
             start(id, false);
         }
@@ -104,17 +108,7 @@ class AutoFormatST {
     }
 
     private void start(int id, boolean mayRestore) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Command.script("freshet"),
-                        "server",
-                        "--from-env",
-                        "--format-if-empty",
-                        "--node-id-from-hostname",
-                        "0")
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
-        Map<String, String> variables = builder.environment();
-        variables.put("JAVA_HOME", System.getProperty("java.home"));
+        Map<String, String> variables = new HashMap<>();
         variables.put("KAFKA_HEAP_OPTS", "-Xmx256m -XX:MaxDirectMemorySize=1g -XX:TieredStopAtLevel=1");
         variables.put("HOSTNAME", "node-" + id);
         variables.put("KAFKA_PROCESS_ROLES", id == BROKER ? "broker" : "controller");
@@ -129,11 +123,14 @@ class AutoFormatST {
         variables.put("FRESHET_WAL_LANES", "s3");
         variables.put("FRESHET_WAL_LANE", "s3");
         variables.put("FRESHET_RESTORE_FROM_MIRROR", Boolean.toString(mayRestore));
-        nodes.put(id, builder.start());
+        List<String> command = List.of(
+                Command.script("freshet"), "server", "--from-env", "--format-if-empty", "--node-id-from-hostname", "0");
+        nodes.put(id, new ServerProcess("localhost:" + (firstPort + id), log(id), variables, command));
+        nodes.get(id).launch();
     }
 
     private void kill(int id) throws InterruptedException {
-        nodes.get(id).destroyForcibly().waitFor();
+        nodes.get(id).close();
     }
 
     private void loseVolume(int id) throws Exception {

@@ -11,7 +11,8 @@ import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.backup.Backup;
 import io.freshet.server.quorum.ObjectMirrorStore;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -49,7 +50,7 @@ final class BackupFixture {
 
     BackupFixture(Path directory) throws IOException {
         this.directory = directory;
-        String controller = "127.0.0.1:" + FreshetProcess.freePort();
+        String controller = "127.0.0.1:" + Ports.free();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", "1");
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + controller);
@@ -69,8 +70,8 @@ final class BackupFixture {
         return "file://" + directory.resolve(name);
     }
 
-    SmallServer start(String node) {
-        return SmallServer.start(directory.resolve(node), 0, WalDevices.ofThisMachine(), settingsOf(node));
+    EmbeddedServer start(String node) {
+        return EmbeddedServer.start(directory.resolve(node), settingsOf(node));
     }
 
     private Map<String, String> settingsOf(String node) {

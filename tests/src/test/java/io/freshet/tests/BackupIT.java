@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.common.runtime.Clock;
 import io.freshet.recovery.backup.Backup;
 import io.freshet.recovery.backup.BackupPoint;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -70,7 +71,7 @@ class BackupIT {
         fixture.settings.put("wal.lanes", "block,s3");
         fixture.settings.put("wal.s3.uri", fixture.uri("wal-store"));
         List<BackupPoint> points;
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 Admin admin = new Clients(server.bootstrap()).admin();
                 Backup backup = fixture.openBackup(Clock.system())) {
             populate(server, admin);
@@ -99,7 +100,7 @@ class BackupIT {
                 .contains("behind in open-0 from 1000 to none")
                 .doesNotContain("behind in log-0", "wal.block.abandon");
 
-        try (SmallServer server = fixture.start("restored");
+        try (EmbeddedServer server = fixture.start("restored");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             assertThat(admin.describeCluster().clusterId().get())
                     .isNotEqualTo(points.get(0).clusterId());
@@ -121,7 +122,7 @@ class BackupIT {
         assertThat(fixture.restore("newest").success()).contains("1 users and 0 ACLs");
     }
 
-    private void populate(SmallServer server, Admin admin) throws Exception {
+    private void populate(EmbeddedServer server, Admin admin) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic(TOPIC, 1, Map.of("max.message.bytes", "12345678"));
         clients.createTopic("open", 1, Map.of("wal.lane", "s3"));
@@ -176,7 +177,7 @@ class BackupIT {
         }
     }
 
-    private static void assertRestored(SmallServer server, Admin admin) throws Exception {
+    private static void assertRestored(EmbeddedServer server, Admin admin) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         assertThat(admin.describeUserScramCredentials().users().get()).containsExactly("alice");
         assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(ACL);
@@ -273,7 +274,7 @@ class BackupIT {
         }
         assertThat(fixture.backup().success()).contains("has not changed", "Copied 1 objects");
 
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1)))
                     .all()
@@ -315,7 +316,7 @@ class BackupIT {
     }
 
     private void writeAndStop() throws Exception {
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[1])).get();
         }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.recovery.backup.Backup;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.link.LinkCommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ class BackupMetadataIT {
                         fixture.uri("backup"),
                         Files.createDirectory(directory.resolve("other")),
                         Clock.system())) {
-            try (SmallServer server = fixture.start("original");
+            try (EmbeddedServer server = fixture.start("original");
                     Admin admin = new Clients(server.bootstrap()).admin()) {
                 new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
                 for (int change = 1; change <= 600; change++) {
@@ -72,7 +72,7 @@ class BackupMetadataIT {
             Utils.delete(directory.resolve("original").toFile());
             fixture.run("restore", "--config", fixture.config("original").toString())
                     .success();
-            try (SmallServer server = fixture.start("original");
+            try (EmbeddedServer server = fixture.start("original");
                     Admin admin = new Clients(server.bootstrap()).admin()) {
                 setRetentionBytes(admin, 601);
             }
@@ -82,7 +82,7 @@ class BackupMetadataIT {
         assertThat(fixture.files("backup")).hasSizeLessThan(200);
 
         fixture.restore("restored").success();
-        try (SmallServer server = fixture.start("restored");
+        try (EmbeddedServer server = fixture.start("restored");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             assertThat(admin.describeConfigs(List.of(CONFIG)).all().get())
                     .hasEntrySatisfying(
@@ -101,7 +101,7 @@ class BackupMetadataIT {
     /** More than 16 producers are stored in state blocks, whose chain the segment with the corrected offset must continue. */
     @Test
     void aClampedOffsetKeepsTheProducersOfTheOffsetsTopic() throws Exception {
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic(TOPIC, 1, Map.of());
             try (KafkaConsumer<byte[], byte[]> member = clients.consumer(Map.of("group.id", "group"))) {
@@ -120,7 +120,7 @@ class BackupMetadataIT {
         fixture.backup().success();
         assertThat(fixture.restore("restored").success()).contains("group in log-0 from 20 to 0");
 
-        try (SmallServer server = fixture.start("restored");
+        try (EmbeddedServer server = fixture.start("restored");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             assertThat(admin.listConsumerGroupOffsets("group")
                             .partitionsToOffsetAndMetadata()
@@ -139,12 +139,11 @@ class BackupMetadataIT {
 
     @Test
     void aRestoredClusterForwardsNothingToTheSourceOfALink() throws Exception {
-        try (SmallServer source =
-                        SmallServer.start(directory.resolve("source"), 0, WalDevices.ofThisMachine(), Map.of());
+        try (EmbeddedServer source = EmbeddedServer.start(directory.resolve("source"), Map.of());
                 Admin sourceAdmin = new Clients(source.bootstrap()).admin()) {
             new Clients(source.bootstrap()).createTopic(TOPIC, 1, Map.of());
             fixture.settings.remove("authorizer.class.name");
-            try (SmallServer server = fixture.start("original");
+            try (EmbeddedServer server = fixture.start("original");
                     Admin admin = new Clients(server.bootstrap()).admin()) {
                 LinkCommandLine link = new LinkCommandLine(server.bootstrap());
                 link.succeed("create", "--source", source.bootstrap());
@@ -156,7 +155,7 @@ class BackupMetadataIT {
             fixture.backup().success();
             assertThat(fixture.restore("restored").success()).contains("The cluster link old was removed");
 
-            try (SmallServer server = fixture.start("restored")) {
+            try (EmbeddedServer server = fixture.start("restored")) {
                 send(server);
             }
             assertThat(sourceAdmin
@@ -168,7 +167,7 @@ class BackupMetadataIT {
         }
     }
 
-    private static void send(SmallServer server) throws Exception {
+    private static void send(EmbeddedServer server) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[1])).get();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class BackupRecordsIT {
 
     @Test
     void aWrongChecksumFailsTheBackupAndIsReportedByTheRestore() throws Exception {
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             produce(server, "log", System.currentTimeMillis());
         }
         replace("original-store", TEXT, TEXT.toUpperCase(Locale.ROOT));
@@ -55,7 +56,7 @@ class BackupRecordsIT {
     @Test
     void aRestoreKeepsExpiredRecordsAndRestartsTheTimeOfDeletedTopics() throws Exception {
         fixture.settings.put("undo.retention.ms", "3600000");
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             new Clients(server.bootstrap()).createTopic("expired", 1, Map.of("retention.ms", "60000"));
             produce(server, "expired", System.currentTimeMillis() - 3_600_000);
@@ -74,7 +75,7 @@ class BackupRecordsIT {
 
         assertThat(fixture.restore("restored").success()).contains("The 1 deleted topics of the point");
 
-        try (SmallServer server = fixture.start("restored")) {
+        try (EmbeddedServer server = fixture.start("restored")) {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(server.text("/api/deleted")).contains("\"topic\":\"expired\""));
             assertThat(new ObjectMapper()
@@ -86,7 +87,7 @@ class BackupRecordsIT {
         }
     }
 
-    private static void produce(SmallServer server, String topic, long timeMs) throws Exception {
+    private static void produce(EmbeddedServer server, String topic, long timeMs) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             producer.send(new ProducerRecord<>(topic, 0, timeMs, null, TEXT.getBytes(StandardCharsets.UTF_8)))
                     .get();

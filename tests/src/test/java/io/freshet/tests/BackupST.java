@@ -11,8 +11,9 @@ import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.checker.Operation;
 import io.freshet.tests.checker.Step;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Verdicts;
 import io.freshet.tests.workload.Workload;
 import io.freshet.tests.workload.WorkloadOptions;
@@ -45,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow.Storage
 @RunsAlone
-@LongRun
 class BackupST {
     private static final String TOPIC = "checked";
     private static final int PARTITIONS = 4;
@@ -72,8 +72,9 @@ class BackupST {
                 "transaction.state.log.num.partitions", "3",
                 "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
         try (Store s3 = Store.start(directory.resolve("s3"), "backup");
-                Cluster cluster = Cluster.start(
-                        FreshetProcess.distribution(), directory.resolve("nodes"), 3, settings, Map.of())) {
+                Cluster cluster = Cluster.of(directory.resolve("nodes"), 3)
+                        .settings(settings)
+                        .start()) {
             Path history = directory.resolve("history.jsonl");
             WorkloadOptions options = Workload.mixed(cluster.bootstrap(), TOPIC, PARTITIONS)
                     .topics(3, Map.of())

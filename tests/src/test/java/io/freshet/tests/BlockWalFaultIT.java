@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 @RunsAlone
 @Slow.Storage
+@Expects(Expects.FAILED_DEVICE)
 class BlockWalFaultIT {
     private static final int PARTITIONS = 3;
 
@@ -42,9 +46,9 @@ class BlockWalFaultIT {
             names = {"REFUSED", "TORN", "FLUSH_FAILED", "FULL"})
     void theLaneComesBackAndNothingAcknowledgedIsLost(FaultyDevices.Fault fault) throws Exception {
         FaultyDevices devices = new FaultyDevices();
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         Workload writers;
-        try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = clients.workload("survivors", PARTITIONS)
@@ -64,8 +68,8 @@ class BlockWalFaultIT {
                 await().atMost(Duration.ofSeconds(20)).until(() -> server.status("/readyz") == 200);
             }
         }
-        try (SmallServer again =
-                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
+        try (EmbeddedServer again =
+                EmbeddedServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             writers.awaitProgress();
             writers.verify();
             assertThat(again.hasFailed()).isFalse();
@@ -73,7 +77,7 @@ class BlockWalFaultIT {
     }
 
     /** The fault is on until the lane has met it, and was tried again in vain. */
-    private void failAWhile(SmallServer server, FaultyDevices devices, FaultyDevices.Fault fault, Clients clients)
+    private void failAWhile(EmbeddedServer server, FaultyDevices devices, FaultyDevices.Fault fault, Clients clients)
             throws Exception {
         long before = devices.failures();
         devices.set(fault);
@@ -107,9 +111,9 @@ class BlockWalFaultIT {
     @Test
     void aFaultThatOutlivesTheServerIsRecoveredFromByTheNextStart() throws Exception {
         FaultyDevices devices = new FaultyDevices();
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         Workload writers;
-        try (SmallServer server = SmallServer.start(directory.resolve("data"), port, devices, Map.of())) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), port, devices, Map.of())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = clients.workload("survivors", PARTITIONS)
@@ -120,8 +124,8 @@ class BlockWalFaultIT {
             devices.set(FaultyDevices.Fault.FLUSH_FAILED);
             await().until(() -> devices.failures() > 0);
         }
-        try (SmallServer again =
-                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
+        try (EmbeddedServer again =
+                EmbeddedServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             assertThat(again.hasFailed()).isFalse();
             writers.awaitProgress();
             writers.verify();

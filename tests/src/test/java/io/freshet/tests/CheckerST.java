@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.objectstore.testing.CloudServer;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Disruption;
 import io.freshet.tests.nemesis.Nemesis;
 import io.freshet.tests.nemesis.Verdicts;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @Slow.Storage
 @RunsAlone
+@Expects(Expects.LOST_SESSION)
 class CheckerST {
     private static final String BUCKET = "checked";
 
@@ -99,11 +101,8 @@ class CheckerST {
             throws Exception {
         System.out.println(lane + " lane, " + brokers + " brokers, " + uri + ", seed " + seed);
         Path history = directory.resolve("history.jsonl");
-        try (Cluster cluster = Cluster.start(
-                        FreshetProcess.distribution(),
-                        directory.resolve("fleet"),
-                        brokers,
-                        Map.of(
+        try (Cluster cluster = Cluster.of(directory.resolve("fleet"), brokers)
+                        .settings(Map.of(
                                 "storage.uri",
                                 uri,
                                 "wal.lanes",
@@ -113,8 +112,9 @@ class CheckerST {
                                 "storage.upload.interval.ms",
                                 "2000",
                                 "transaction.abort.timed.out.transaction.cleanup.interval.ms",
-                                "1000"),
-                        credentials);
+                                "1000"))
+                        .environment(credentials)
+                        .start();
                 Workload workload = Workload.mixed(cluster.bootstrap(), "checked", 4)
                         .topics(brokers, Map.of())
                         .producers(3, 400)

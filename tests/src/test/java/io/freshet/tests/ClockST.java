@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tests.nemesis.FakeClocks;
+import io.freshet.tests.kit.cluster.FakeClocks;
 import io.freshet.tests.workload.Prober;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalCluster;
 import io.freshet.objectstore.testing.CloudServer;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -68,14 +71,14 @@ class CloudStoresST {
     @BeforeEach
     void startCloud() throws Exception {
         cloud = CloudServer.start(scheme);
-        http = "localhost:" + FreshetProcess.freePort();
+        http = "localhost:" + Ports.free();
     }
 
     @Test
     void recordsSurviveTheLossOfTheProcessAndItsDiskAndBecomeATable() throws Exception {
         try (FreshetProcess server = up("lost")) {
             produce(server);
-            server.kill9();
+            server.kill();
         }
         try (FreshetProcess server = up("empty")) {
             assertRecords(server);
@@ -95,23 +98,23 @@ class CloudStoresST {
             produce(server);
             request(http, "/registry/subjects/names/versions", "{\"schema\": \"\\\"string\\\"\"}");
             publish(server, http);
-            server.kill9();
+            server.kill();
         }
         Path config = Files.write(
                 directory.resolve("server.properties"),
                 List.of(
                         "process.roles=broker,controller",
                         "node.id=1",
-                        "listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:" + FreshetProcess.freePort(),
+                        "listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:" + Ports.free(),
                         "controller.listener.names=CONTROLLER",
-                        "controller.quorum.bootstrap.servers=localhost:" + FreshetProcess.freePort(),
+                        "controller.quorum.bootstrap.servers=localhost:" + Ports.free(),
                         "log.dirs=" + directory.resolve("restored"),
                         "storage.uri=" + cloud.uri("cluster"),
                         walStore));
         assertThat(freshet("storage", "restore", "--config", config.toString())).contains("Restored");
         try (FreshetProcess server = up("restored", walStore, warehouse)) {
             assertEverything(server);
-            server.kill9();
+            server.kill();
         }
 
         String rebuilt = directory.resolve("rebuilt").toString();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.cli.local.BrokerCommand;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class ClusterCommandsIT {
     @Test
     void brokersAreListedDrainedAndGivenPartitions() throws Exception {
         // Balancing would spread the partitions a few seconds after the start.
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of("balance.enabled", "false"))) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 3, Map.of("balance.enabled", "false"))) {
             bootstrap = brokers.bootstrap();
             brokers.createTopic("t", 4, 1);
             assertThat(run(0, "list")).containsPattern("1 +localhost:\\d+ +- +serving +4 +0 +0");

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.workload.Prober;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow.Cluster
 @RunsAlone
+@Expects(Expects.LOST_SESSION)
 class ClusterFailoverST {
     private static final int WRITERS = 3;
     private static final long SESSION_MS = MetadataNodeConfig.DEFAULT_BROKER_SESSION_TIMEOUT_MS;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.command.local.LocalZones;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
@@ -69,7 +70,7 @@ class ClusterHealthIT {
                     "0",
                     "storage.upload.interval.ms",
                     "2000"));
-            try (BrokersInOneProcess cluster = new BrokersInOneProcess(
+            try (EmbeddedCluster cluster = new EmbeddedCluster(
                     directory.resolve("cluster"),
                     3,
                     settings,
@@ -121,8 +122,8 @@ class ClusterHealthIT {
             String proxied = useThrough(s3, proxy);
             String direct = s3.uri();
             Map<String, String> settings = settings(Map.of("storage.isolation.timeout.ms", "2000"));
-            try (BrokersInOneProcess cluster = new BrokersInOneProcess(
-                    directory.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
+            try (EmbeddedCluster cluster =
+                    new EmbeddedCluster(directory.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
                         String faulty = node.id() == 3 ? proxied : direct;
                         return Map.of(
                                 "wal.lanes",
@@ -163,7 +164,7 @@ class ClusterHealthIT {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings =
                     settings(Map.of("storage.isolation.timeout.ms", "1000", "controlled.shutdown.timeout.ms", "1000"));
-            try (BrokersInOneProcess cluster = new BrokersInOneProcess(
+            try (EmbeddedCluster cluster = new EmbeddedCluster(
                             directory.resolve("cluster"),
                             3,
                             settings,
@@ -205,7 +206,7 @@ class ClusterHealthIT {
     void theConsoleWarnsOfBlockWalsAndANodeWithoutAQuorumIsLiveButNotReady() throws Exception {
         Map<String, String> settings =
                 settings(Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "25165824"));
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 3, settings)) {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 3, settings)) {
             BrokerServer survivor = cluster.server(1);
             await().atMost(TIMEOUT)
                     .until(() -> get(survivor, "/api/cluster")

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.cluster.ClusterPlan;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class ClusterOnS3 implements AutoCloseable {
             int brokers,
             Map<String, String> settings,
             String storeHost,
-            UnaryOperator<Cluster.Plan> placed)
+            UnaryOperator<ClusterPlan> placed)
             throws Exception {
         Store s3 = Store.start(directory.resolve("s3"), BUCKET, storeHost);
         try {
@@ -69,8 +70,10 @@ final class ClusterOnS3 implements AutoCloseable {
             all.put("balance.enabled", "false"); // partitions stay where the test has put them
             all.putAll(settings);
             long beginNanos = System.nanoTime();
-            Cluster cluster = Cluster.start(placed.apply(new Cluster.Plan(
-                    FreshetProcess.distribution(), directory.resolve("fleet"), brokers, all, s3.credentials())));
+            Cluster cluster = placed.apply(Cluster.of(directory.resolve("fleet"), brokers)
+                            .settings(all)
+                            .environment(s3.credentials()))
+                    .start();
             System.out.printf("%d brokers serve after %d ms%n", brokers, msSince(beginNanos));
             return new ClusterOnS3(s3, cluster);
         } catch (IOException | RuntimeException | InterruptedException e) {

@@ -7,7 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.record.OmittedRecord;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,8 +70,10 @@ class DedicatedControllersST {
 
     @Test
     void nothingIsLostAndEverythingIsTidiedUpByBrokersThatKeepAPart() throws Exception {
-        try (Cluster cluster = Cluster.startWithControllers(
-                        FreshetProcess.distribution(), directory.resolve("fleet"), 3, SETTINGS, Map.of());
+        try (Cluster cluster = Cluster.of(directory.resolve("fleet"), 6)
+                        .settings(SETTINGS)
+                        .dedicatedControllers()
+                        .start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             Clients clients = new Clients(cluster.bootstrap());
             Path orphan = directory.resolve("fleet/objects").resolve(ObjectKeys.dataKey(ORPHAN));
@@ -130,7 +133,6 @@ class DedicatedControllersST {
                         .as("the log of node %d is filtered", id)
                         .isEqualTo(all.contains(id));
             }
-            assertThat(cluster.errorLines()).isEmpty();
         }
     }
 

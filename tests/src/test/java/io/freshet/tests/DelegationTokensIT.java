@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ class DelegationTokensIT {
     @TempDir
     static Path directory;
 
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -49,7 +49,7 @@ class DelegationTokensIT {
         values.put("delegation.token.secret.key", "the same on all nodes");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         values.put("super.users", "User:ANONYMOUS;User:alice");
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
         ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(0)))) {
             admin.alterUserScramCredentials(List.of(

@@ -4,8 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.WalStoreGroup;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
@@ -150,8 +150,10 @@ class ExpressWalST {
         settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
         Map<String, String> environment = new HashMap<>(Store.CREDENTIALS);
         environment.put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1");
-        return Cluster.start(
-                FreshetProcess.distribution(), directory.resolve("cluster"), brokers, settings, environment);
+        return Cluster.of(directory.resolve("cluster"), brokers)
+                .settings(settings)
+                .environment(environment)
+                .start();
     }
 
     /** The clients do not crash. */

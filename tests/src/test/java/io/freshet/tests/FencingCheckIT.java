@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,7 @@ class FencingCheckIT {
         Path store = temp.resolve("store");
         Map<String, String> settings = Map.of("storage.uri", "file://" + store, "wal.lanes", "s3", "wal.lane", "s3");
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>("orders", new byte[1]);
-        try (SmallServer server = SmallServer.start(temp.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+        try (EmbeddedServer server = EmbeddedServer.start(temp.resolve("data"), settings);
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             new Clients(server.bootstrap()).createTopic("orders", 1, Map.of());
             assertThat(producer.send(record)).succeedsWithin(TIMEOUT);

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ class ForeignAuthenticationIT {
     private static Certificates certificates;
     private static TokenIssuer issuer;
     private static Path clientKey;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     /** @param response a pattern that each client's output must match */
     private record Authentication(String name, String listener, Map<String, String> secrets, String response) {
@@ -54,7 +54,7 @@ class ForeignAuthenticationIT {
         certificates = new Certificates(directory.resolve("keys"));
         clientKey = certificates.asPem(certificates.issue("client.p12", "CN=erin", THIS_HOST, -1, 365));
         issuer = new TokenIssuer();
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), serverSettings());
+        server = EmbeddedServer.start(directory.resolve("data"), serverSettings());
         new Clients(address("PLAINTEXT")).createTopic("logins", 1, Map.of());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
             for (ScramMechanism mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {

@@ -6,6 +6,7 @@ import static io.freshet.tests.ForeignClients.assumeInstalled;
 import static io.freshet.tests.ForeignClients.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class HandOverIT {
 
     @Test
     void clientsSeeNothingOfAMoveEachSecond() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 6, 1);
             try (Workload traffic = startTraffic(brokers, 6)) {
                 traffic.awaitRecords(4 * RECORDS_PER_SECOND);
@@ -57,7 +58,7 @@ class HandOverIT {
 
     @Test
     void aGroupGoesOnWhileItsCoordinatorMoves() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 3, 1);
             try (Workload traffic = startTraffic(brokers, 3)) {
                 traffic.awaitRecords(2 * RECORDS_PER_SECOND);
@@ -96,7 +97,7 @@ class HandOverIT {
 
     @Test
     void aBrokerThatStopsHandsAllOverFirst() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 4, NO_BALANCING)) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 4, NO_BALANCING)) {
             brokers.createTopic("t", 6, 4);
             try (Workload traffic = startTraffic(brokers, 6)) {
                 traffic.awaitRecords(4 * RECORDS_PER_SECOND);
@@ -122,7 +123,7 @@ class HandOverIT {
         }
     }
 
-    private static Workload startTraffic(BrokersInOneProcess brokers, int partitions) throws Exception {
+    private static Workload startTraffic(EmbeddedCluster brokers, int partitions) throws Exception {
         return new Clients(brokers.bootstrap())
                 .workload("t", partitions)
                 .producers(1, RECORDS_PER_SECOND)

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -37,7 +37,7 @@ class HttpBurstIT {
 
     @Test
     void everyClientOfABurstIsAuthenticatedAndGetsAResponse() throws IOException {
-        try (SmallServer server = PasswordServer.start(directory.resolve("data"))) {
+        try (EmbeddedServer server = PasswordServer.start(directory.resolve("data"))) {
             String request = "POST /registry/subjects/visits-value/versions HTTP/1.1\r\nHost: localhost\r\n"
                     + "Authorization: Basic "
                     + Base64.getEncoder().encodeToString("admin:admins secret".getBytes(UTF_8))
@@ -64,7 +64,7 @@ class HttpBurstIT {
     @Test
     void concurrentRequestsWithTheSamePasswordShareOneCheck() throws IOException {
         Map<String, String> settings = Map.of("connection.failed.authentication.delay.ms", "2000");
-        try (SmallServer server = PasswordServer.start(directory.resolve("data"), settings)) {
+        try (EmbeddedServer server = PasswordServer.start(directory.resolve("data"), settings)) {
             String request = "GET /registry/subjects HTTP/1.1\r\nAuthorization: Basic "
                     + Base64.getEncoder().encodeToString("alice:wrong".getBytes(UTF_8)) + "\r\n\r\n";
             for (int i = 0; i < 20; i++) {
@@ -87,8 +87,7 @@ class HttpBurstIT {
                 "PLAINTEXT://broker.test:0",
                 "http.allowed.hosts",
                 "console.example");
-        try (SmallServer server =
-                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings)) {
             assertThat(get(server, "/api/topics", "shop.example"))
                     .startsWith("HTTP/1.1 403")
                     .contains("http.allowed.hosts");
@@ -97,7 +96,7 @@ class HttpBurstIT {
         }
     }
 
-    private Socket connect(SmallServer server) throws IOException {
+    private Socket connect(EmbeddedServer server) throws IOException {
         Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 URI.create("http://" + server.http()).getPort());
@@ -106,7 +105,7 @@ class HttpBurstIT {
         return socket;
     }
 
-    private String get(SmallServer server, String path, String host) throws IOException {
+    private String get(EmbeddedServer server, String path, String host) throws IOException {
         Socket socket = connect(server);
         String request = "GET " + path + " HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(UTF_8));

@@ -3,6 +3,8 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -47,8 +49,8 @@ class HttpFuzzST {
 
     @Test
     void noRequestEndsTheServerOrCausesAnInternalError() throws Exception {
-        httpPort = FreshetProcess.freePort();
-        kafkaPort = FreshetProcess.freePort();
+        httpPort = Ports.free();
+        kafkaPort = Ports.free();
         try (FreshetProcess server = start()) {
             assertThat(send(fuzzer.request("POST", "/api/topics/orders/records", "", "{}")))
                     .startsWith("HTTP/1.1 200");
@@ -69,7 +71,7 @@ class HttpFuzzST {
                 }
             }
 
-            String log = Files.readString(server.errors());
+            String log = Files.readString(server.logFile());
             assertThat(faults)
                     .as(
                             "seed %d; %s",

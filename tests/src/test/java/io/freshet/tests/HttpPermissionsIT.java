@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +55,7 @@ class HttpPermissionsIT {
     @TempDir
     static Path directory;
 
-    private static SmallServer server;
+    private static EmbeddedServer server;
     private static Admin admin;
 
     @BeforeAll

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -60,7 +60,7 @@ class HttpTokensIT {
 
     private static final Map<String, String> SETTINGS = new HashMap<>();
     private static TokenIssuer issuer;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -101,7 +101,7 @@ class HttpTokensIT {
         }
         Map<String, String> values = new HashMap<>(SETTINGS);
         values.putAll(changes);
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
     }
 
     @AfterAll

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class InterBrokerTlsIT {
     private static Certificates certificates;
     private static Path good;
     private static Path mounted;
-    private static SmallServer server;
+    private static EmbeddedServer server;
     private static Admin admin;
 
     @BeforeAll
@@ -61,7 +61,7 @@ class InterBrokerTlsIT {
         values.put("share.coordinator.state.topic.num.partitions", "1");
         values.put("group.share.min.heartbeat.interval.ms", "200");
         values.put("group.share.heartbeat.interval.ms", "200");
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
         admin = Admin.create(client(1));
     }
 

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ class KerberosIT {
     static Path directory;
 
     private static KerberosRealm realm;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -46,7 +47,7 @@ class KerberosIT {
         values.put("sasl.kerberos.service.name", "kafka");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         values.put("super.users", "User:ANONYMOUS;User:alice;User:erin");
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
     }
 
     @AfterAll
@@ -97,8 +98,8 @@ class KerberosIT {
         values.put("listeners", "KERBEROS://localhost:0,CONTROLLER://127.0.0.1:0");
         values.put("listener.security.protocol.map", "KERBEROS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         values.put("listener.name.kerberos.sasl.enabled.mechanisms", "GSSAPI");
-        assertThatThrownBy(() -> SmallServer.start(directory.resolve("other"), 0, WalDevices.ofThisMachine(), values)
-                        .close())
+        assertThatThrownBy(() ->
+                        EmbeddedServer.start(directory.resolve("other"), values).close())
                 .hasMessageContainingAll("Listener KERBEROS", "listener.name.kerberos.gssapi.sasl.jaas.config=");
     }
 

@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.Command;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class KillNineST {
             for (int round = 0; round < rounds; round++) {
                 writers.awaitProgress();
                 LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2500)).toNanos());
-                server.kill9();
+                server.kill();
                 server.start();
                 System.out.println("round " + round + ": ready again after " + server.readyMs() + " ms");
             }

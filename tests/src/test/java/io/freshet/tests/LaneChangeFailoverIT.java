@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,7 +41,7 @@ class LaneChangeFailoverIT {
                 "wal.capacity.bytes", "25165824",
                 "broker.session.timeout.ms", "15000",
                 "storage.upload.interval.ms", "3600000");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 2, settings)) {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 2, settings)) {
             cluster.createTopic("orders", 1, 1);
             try (KafkaProducer<byte[], byte[]> producer = new Clients(cluster.bootstrap()).producer(Map.of())) {
                 producer.send(new ProducerRecord<>("orders", new byte[100])).get();

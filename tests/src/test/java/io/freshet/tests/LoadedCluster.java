@@ -4,7 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import io.freshet.tests.workload.WorkloadOptions;
 import java.io.IOException;

@@ -9,6 +9,8 @@ import io.freshet.server.wal.WalDevices;
 import io.freshet.tests.checker.Anomaly;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.nemesis.LyingProxy;
 import io.freshet.tests.nemesis.LyingProxy.Lie;
 import io.freshet.tests.workload.Workload;
@@ -46,9 +48,9 @@ class LyingBrokerIT {
 
     @Test
     void everyLieIsCaught() throws Exception {
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         try (LyingProxy proxy = LyingProxy.listen(seed, 0.02);
-                SmallServer server = SmallServer.start(
+                EmbeddedServer server = EmbeddedServer.start(
                         directory.resolve("data"),
                         port,
                         WalDevices.ofThisMachine(),

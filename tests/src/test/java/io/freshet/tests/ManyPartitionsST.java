@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class ManyPartitionsST {
             produceToAll(clients);
             long produceMs = millisSince(begin);
 
-            server.kill9();
+            server.kill();
             server.start();
             long crashRestartMs = server.readyMs();
             assertAllThere(clients, 1);

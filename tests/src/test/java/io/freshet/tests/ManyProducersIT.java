@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class ManyProducersIT {
 
     @Test
     void retriesAreDuplicatesAfterMovesAndTrims() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(directory, 2, SETTINGS)) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(directory, 2, SETTINGS)) {
             brokers.createTopic(PARTITION.topic(), 1, 1);
             try (DirectConnection first = connect(brokers, 1);
                     DirectConnection second = connect(brokers, 2)) {
@@ -123,12 +124,12 @@ class ManyProducersIT {
         return response.baseOffset();
     }
 
-    private static void move(BrokersInOneProcess brokers, int leader) throws Exception {
+    private static void move(EmbeddedCluster brokers, int leader) throws Exception {
         brokers.reassign(PARTITION.topic(), 0, List.of(leader));
         await().atMost(TIMEOUT).until(() -> Map.of(0, leader).equals(brokers.leaders(PARTITION.topic())));
     }
 
-    private static DirectConnection connect(BrokersInOneProcess brokers, int id) throws Exception {
+    private static DirectConnection connect(EmbeddedCluster brokers, int id) throws Exception {
         Node node = brokers.admin.describeCluster().nodes().get().stream()
                 .filter(each -> each.id() == id)
                 .findFirst()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.cli.cluster.ClusterBrokers;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class MassHandOverIT {
 
     @Test
     void aThousandPartitionsMoveAtOnce() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of())) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 3, Map.of())) {
             int count = 1_000;
             brokers.createTopic("many", count, 1);
             try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.broker.metrics.Series;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class MetricsIT {
     @TempDir
     static Path directory;
 
-    private static SmallServer server;
+    private static EmbeddedServer server;
     /** Stays, so that it goes on to push its metrics. */
     private static KafkaProducer<String, String> producer;
 
@@ -69,10 +69,8 @@ class MetricsIT {
     static void start() throws Exception {
         Path keystore =
                 new Certificates(directory.resolve("keys")).issue("node.p12", "CN=node", "dns:localhost", -1, 30);
-        server = SmallServer.start(
+        server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of(
                         "broker.rack",
                         "a",

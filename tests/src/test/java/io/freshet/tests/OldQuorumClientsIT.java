@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ class OldQuorumClientsIT {
 
     @Test
     void theQuorumIsDescribedInEachVersion() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 2, Map.of())) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(temp, 2, Map.of())) {
             String observer = brokers.bootstrap().split(",")[1];
             for (short version : ApiKeys.DESCRIBE_QUORUM.allVersions()) {
                 try (DirectConnection client = new DirectConnection(observer, Duration.ofSeconds(30))) {

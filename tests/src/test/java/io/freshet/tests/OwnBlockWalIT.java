@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -48,15 +48,15 @@ class OwnBlockWalIT {
         return data.resolve("wal").resolve("block.wal");
     }
 
-    private static SmallServer start(Path data, String... more) {
+    private static EmbeddedServer start(Path data, String... more) {
         Map<String, String> overrides = new HashMap<>(SLOW_UPLOADS);
         for (int i = 0; i < more.length; i += 2) {
             overrides.put(more[i], more[i + 1]);
         }
-        return SmallServer.start(data, 0, WalDevices.ofThisMachine(), overrides);
+        return EmbeddedServer.start(data, overrides);
     }
 
-    private static void produce(SmallServer server, int records) throws ExecutionException, InterruptedException {
+    private static void produce(EmbeddedServer server, int records) throws ExecutionException, InterruptedException {
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             for (int i = 0; i < records; i++) {
                 producer.send(new ProducerRecord<>(HELLO.topic(), HELLO.partition(), null, new byte[100]));
@@ -66,7 +66,7 @@ class OwnBlockWalIT {
         assertThat(records).isPositive();
     }
 
-    private static long end(SmallServer server, TopicPartition partition)
+    private static long end(EmbeddedServer server, TopicPartition partition)
             throws ExecutionException, InterruptedException {
         try (Admin admin = new Clients(server.bootstrap()).admin()) {
             return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
@@ -76,14 +76,14 @@ class OwnBlockWalIT {
         }
     }
 
-    private static void createHello(SmallServer server) throws ExecutionException, InterruptedException {
+    private static void createHello(EmbeddedServer server) throws ExecutionException, InterruptedException {
         new Clients(server.bootstrap()).createTopic(HELLO.topic(), 1, Map.of());
     }
 
     /** Returns the crash image of a new server that has acknowledged {@code records}. */
     private Path crashed(String name, int records) throws Exception {
         Path image = newDirectory(name + "-crashed");
-        try (SmallServer server = start(newDirectory(name))) {
+        try (EmbeddedServer server = start(newDirectory(name))) {
             createHello(server);
             produce(server, records);
             Directories.copyAlive(newDirectory(name), image);
@@ -121,13 +121,13 @@ class OwnBlockWalIT {
         Path other = newDirectory("put-back");
         Directories.copyAlive(data, other);
         Files.copy(aside, wal(other));
-        try (SmallServer back = start(other)) {
+        try (EmbeddedServer back = start(other)) {
             assertThat(end(back, HELLO)).isEqualTo(50);
         }
 
         String word = word(rejection);
         Path later = newDirectory("later");
-        try (SmallServer without = start(data, "wal.block.abandon", word)) {
+        try (EmbeddedServer without = start(data, "wal.block.abandon", word)) {
             assertThat(end(without, HELLO)).isZero();
             produce(without, 5);
             Directories.copyAlive(data, later);
@@ -144,7 +144,7 @@ class OwnBlockWalIT {
     void anOlderCopyIsNotTaken() throws Exception {
         Path first = crashed("older", 20);
         Path second = newDirectory("second");
-        try (SmallServer server = start(first)) {
+        try (EmbeddedServer server = start(first)) {
             assertThat(end(server, HELLO)).isEqualTo(20);
             produce(server, 30);
             Directories.copyAlive(first, second);
@@ -152,7 +152,7 @@ class OwnBlockWalIT {
         Path original = newDirectory("older-crashed-again.wal");
         Files.move(wal(second), original);
         Path copy = newDirectory("older.wal");
-        try (SmallServer running = start(newDirectory("copied"))) {
+        try (EmbeddedServer running = start(newDirectory("copied"))) {
             createHello(running);
             produce(running, 1);
             Files.copy(wal(newDirectory("copied")), copy);
@@ -163,14 +163,14 @@ class OwnBlockWalIT {
         Path stopped = crashed("stopped", 20);
         Files.copy(wal(stopped), copy, StandardCopyOption.REPLACE_EXISTING);
         Path image = newDirectory("stopped-again");
-        try (SmallServer server = start(stopped)) {
+        try (EmbeddedServer server = start(stopped)) {
             produce(server, 30);
             Directories.copyAlive(stopped, image);
         }
         Files.copy(copy, wal(image), StandardCopyOption.REPLACE_EXISTING);
         String rejection = rejection(image);
         assertThat(rejection).contains("older copy", "hello-0 from offset 0");
-        try (SmallServer server = start(image, "wal.block.abandon", word(rejection))) {
+        try (EmbeddedServer server = start(image, "wal.block.abandon", word(rejection))) {
             assertThat(end(server, HELLO)).as("what the copy has").isEqualTo(20);
         }
     }
@@ -178,15 +178,15 @@ class OwnBlockWalIT {
     @Test
     void aCleanlyStoppedBrokerMayLoseItsEmptyWal() throws Exception {
         Path data = newDirectory("clean");
-        try (SmallServer server = start(data)) {
+        try (EmbeddedServer server = start(data)) {
             createHello(server);
             produce(server, 10);
         }
-        try (SmallServer server = start(data, "wal.lanes", "s3", "wal.lane", "s3")) {
+        try (EmbeddedServer server = start(data, "wal.lanes", "s3", "wal.lane", "s3")) {
             assertThat(end(server, HELLO)).isEqualTo(10);
         }
         Directories.delete(wal(data).getParent());
-        try (SmallServer server = start(data, "wal.lanes", "s3", "wal.lane", "s3")) {
+        try (EmbeddedServer server = start(data, "wal.lanes", "s3", "wal.lane", "s3")) {
             assertThat(end(server, HELLO)).isEqualTo(10);
         }
     }
@@ -197,7 +197,7 @@ class OwnBlockWalIT {
         Path data = released.directory().resolve("data");
         Path image = newDirectory("released-crashed");
         String[] settings = {"cache.tail.bytes", Integer.toString(256 << 20), "log.retention.ms", "-1"};
-        try (SmallServer server = start(data, settings)) {
+        try (EmbeddedServer server = start(data, settings)) {
             for (Map.Entry<TopicPartition, Long> expected :
                     released.offsets("ends.txt").entrySet()) {
                 assertThat(end(server, expected.getKey()))

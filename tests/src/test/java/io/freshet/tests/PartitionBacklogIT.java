@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +38,7 @@ class PartitionBacklogIT {
                 "cache.tail.bytes", Integer.toString(384 * MIB),
                 "storage.upload.bytes", Integer.toString(64 * MIB),
                 "storage.upload.interval.ms", "600000");
-        try (SmallServer server =
-                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("hot", 1, Map.of());
             List<Future<RecordMetadata>> sent = new ArrayList<>();

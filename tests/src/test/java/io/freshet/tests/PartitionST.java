@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.Namespaces;
 import java.io.BufferedReader;

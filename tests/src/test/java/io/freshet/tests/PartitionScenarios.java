@@ -4,6 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Incidents;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.PrivateNetwork;
 import io.freshet.tests.nemesis.PrivateNetwork.Link;
@@ -93,6 +95,7 @@ public final class PartitionScenarios implements AutoCloseable {
             int lonely = all.otherThanController();
             all.cutOff("cut from all", lonely, SESSION_MS, () -> all.cutAll(lonely), () -> all.joinAll(lonely));
             all.withoutItsStore(all.otherThanController());
+            Incidents.requireOnly(Expects.LOST_SESSION, "cannot reach the object store");
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
             System.out.println(FAILURE + e.toString().replaceAll("\\s+", " "));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,11 +15,11 @@ final class PasswordServer {
 
     private PasswordServer() {}
 
-    static SmallServer start(Path data) {
+    static EmbeddedServer start(Path data) {
         return start(data, Map.of());
     }
 
-    static SmallServer start(Path data, Map<String, String> more) {
+    static EmbeddedServer start(Path data, Map<String, String> more) {
         Map<String, String> values = new HashMap<>(more);
         values.put("listeners", "PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
         values.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
@@ -30,11 +30,11 @@ final class PasswordServer {
                         + " user_eve=\"eves secret\";");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         values.put("super.users", "User:ANONYMOUS;User:admin");
-        return SmallServer.start(data, 0, WalDevices.ofThisMachine(), values);
+        return EmbeddedServer.start(data, values);
     }
 
     /** The address of the listener without authentication. */
-    static String plainAddress(SmallServer server) {
+    static String plainAddress(EmbeddedServer server) {
         return server.bootstrap().split(",")[0];
     }
 }

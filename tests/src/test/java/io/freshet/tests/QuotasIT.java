@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.FreshetException;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,17 +54,14 @@ class QuotasIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private Clients clients;
 
     @BeforeEach
     void start() throws Exception {
         // Two windows of a second: what is used now counts for two seconds.
-        server = SmallServer.start(
-                directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
-                Map.of("quota.window.num", "2", "quota.window.size.seconds", "1"));
+        server = EmbeddedServer.start(
+                directory.resolve("data"), Map.of("quota.window.num", "2", "quota.window.size.seconds", "1"));
         clients = new Clients(server.bootstrap());
         clients.createTopic("t", 1, Map.of());
     }

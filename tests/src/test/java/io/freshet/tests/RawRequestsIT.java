@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,15 +41,11 @@ class RawRequestsIT {
     @TempDir
     static Path data;
 
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = SmallServer.start(
-                data.resolve("server"),
-                0,
-                WalDevices.ofThisMachine(),
-                Map.of("max.incremental.fetch.session.cache.slots", "0"));
+        server = EmbeddedServer.start(data.resolve("server"), Map.of("max.incremental.fetch.session.cache.slots", "0"));
         new Clients(server.bootstrap()).createTopic(TOPIC, 3, Map.of());
     }
 

@@ -4,9 +4,10 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @RunsAlone
 @LongRun
+@Expects(Expects.LOST_SESSION)
 class RejoinST {
     @TempDir
     Path directory;
@@ -65,7 +67,10 @@ class RejoinST {
         String uri = s3.uri("data");
         Map<String, String> settings = Map.of("storage.uri", uri);
         Path nodes = directory.resolve("nodes");
-        return Cluster.start(new Cluster.Plan(FreshetProcess.distribution(), nodes, 3, settings, s3.credentials()));
+        return Cluster.of(nodes, 3)
+                .settings(settings)
+                .environment(s3.credentials())
+                .start();
     }
 
     private static void awaitLog(Cluster cluster, int node, String text) {

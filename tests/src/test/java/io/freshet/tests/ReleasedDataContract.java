@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.cli.TableCommand;
 import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -65,7 +66,7 @@ abstract class ReleasedDataContract {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     ReleasedSample sample;
-    SmallServer server;
+    EmbeddedServer server;
     Clients clients;
     Admin admin;
 
@@ -91,7 +92,7 @@ abstract class ReleasedDataContract {
         sample = ReleasedSample.unpack(commit, directory);
         Path place = Path.of(sample.lines("place.txt").get(0));
         link = FixedPathLink.create(place, sample.directory());
-        saslAddress = "127.0.0.1:" + FreshetProcess.freePort();
+        saslAddress = "127.0.0.1:" + Ports.free();
         Map<String, String> settings = new HashMap<>(settings());
         settings.put(
                 "listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://" + saslAddress + ",CONTROLLER://127.0.0.1:0");
@@ -104,7 +105,7 @@ abstract class ReleasedDataContract {
         // The sample gets older every day, so neither its records nor its committed offsets may expire.
         settings.put("log.retention.ms", "-1");
         settings.put("offsets.retention.minutes", Integer.toString(Integer.MAX_VALUE));
-        server = SmallServer.start(place.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+        server = EmbeddedServer.start(place.resolve("data"), settings);
         clients = new Clients(plaintextAddress());
         admin = clients.admin();
     }

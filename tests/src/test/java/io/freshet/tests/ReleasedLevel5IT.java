@@ -7,6 +7,7 @@ import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.undo.UndoCommands;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.command.client.BrokerCommands;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ class ReleasedLevel5IT extends ReleasedExpressContract {
         fixture.settings.remove("undo.retention.ms");
         fixture.restore("restored").success();
 
-        try (SmallServer restored = fixture.start("restored")) {
+        try (EmbeddedServer restored = fixture.start("restored")) {
             var records = readByPartition(new Clients(restored.bootstrap()), "plain", "read_uncommitted");
             assertThat(records.values().stream().mapToInt(List::size).sum()).isEqualTo(20_000);
             assertThat(records).isEqualTo(readByPartition(clients, "plain", "read_uncommitted"));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +39,7 @@ class RollingSecurityIT {
     void aPlainClusterBecomesASecuredOneAndLosesNothing() throws Exception {
         Certificates certificates = new Certificates(directory.resolve("keys"));
         List<String> rounds = rounds(certificates);
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(
+        try (EmbeddedCluster cluster = new EmbeddedCluster(
                 directory.resolve("cluster"), 4, Map.of("transaction.state.log.num.partitions", "4"))) {
             choosePorts(cluster.cluster.nodes());
             try (Workload plain = write(new Clients(cluster.bootstrap()), "plain")) {
@@ -76,12 +78,12 @@ class RollingSecurityIT {
             addresses.put(node.id() + ":9092", node.bootstrap());
             addresses.put(node.id() + ":9093", node.hosts().controllers() + ":" + node.controllerPort());
             for (String port : List.of(":9094", ":9095", ":9096")) {
-                addresses.put(node.id() + port, "localhost:" + FreshetProcess.freePort());
+                addresses.put(node.id() + port, "localhost:" + Ports.free());
             }
         }
     }
 
-    private void roll(BrokersInOneProcess cluster, String settings, Workload writers) throws IOException {
+    private void roll(EmbeddedCluster cluster, String settings, Workload writers) throws IOException {
         for (LocalClusterNode node : cluster.cluster.nodes()) {
             String own = node.isVoter() ? settings : settings.replaceAll(",(CONTROLLER|QUORUM)://a:\\d+", "");
             String lines = ADDRESS.matcher(own)

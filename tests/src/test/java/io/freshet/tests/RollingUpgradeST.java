@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.metadata.FreshetVersion;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.cluster.ClusterPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Cluster
 @RunsAlone
 @NullMarked
+@Expects(Expects.LOST_SESSION)
 class RollingUpgradeST {
     private static final String FEATURE = "freshet.version";
     private static final short NEW_LEVEL = FreshetVersion.SUPPORTED.newest();
@@ -53,13 +57,11 @@ class RollingUpgradeST {
     @Test
     void upgradesRollsBackAndEnablesTheExpressWal() throws Exception {
         ReleasedBuild released = ReleasedBuild.last();
-        Cluster.Plan plan = new Cluster.Plan(
-                released.distribution(),
-                directory.resolve("cluster"),
-                NODES,
-                SETTINGS,
-                Map.of("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1"));
-        try (Cluster cluster = Cluster.startFormattedBy(released::format, plan);
+        ClusterPlan plan = Cluster.of(directory.resolve("cluster"), NODES)
+                .distribution(released.distribution())
+                .settings(SETTINGS)
+                .environment(Map.of("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1"));
+        try (Cluster cluster = plan.formattedBy(released::format).start();
                 LoadedCluster loaded = LoadedCluster.start(cluster, directory.resolve("history.jsonl"))) {
             loaded.awaitProgress("started the released version");
             loaded.awaitTable();

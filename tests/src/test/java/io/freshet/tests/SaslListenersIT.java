@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +51,7 @@ class SaslListenersIT {
     static Path directory;
 
     private static Certificates certificates;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -73,7 +73,7 @@ class SaslListenersIT {
         values.put("listener.name.scram.ssl.keystore.location", keys.toString());
         values.put("listener.name.scram.ssl.keystore.password", Certificates.PASSWORD);
         values.put("ssl.key.password", Certificates.PASSWORD);
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
     }
 
     @AfterAll

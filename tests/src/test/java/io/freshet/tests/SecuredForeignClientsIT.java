@@ -6,7 +6,7 @@ import static io.freshet.tests.ForeignClients.assumeInstalled;
 import static io.freshet.tests.ForeignClients.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ class SecuredForeignClientsIT {
     static Path directory;
 
     private static Certificates certificates;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -49,7 +49,7 @@ class SecuredForeignClientsIT {
         values.put("listener.name.secure.ssl.keystore.type", "PKCS12");
         values.put("listener.name.secure.ssl.keystore.location", keys.toString());
         values.put("listener.name.secure.ssl.keystore.password", Certificates.PASSWORD);
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(0)))) {
             ScramCredentialInfo credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
             admin.alterUserScramCredentials(

@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ class SecuredNodesIT {
                 "security.protocol", "SSL",
                 "ssl.truststore.type", "PEM",
                 "ssl.truststore.location", certificates.trusted().toString());
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory.resolve("cluster"), 3, values, client)) {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory.resolve("cluster"), 3, values, client)) {
             for (int broker = 1; broker <= 3; broker++) {
                 cluster.createTopic("led-by-" + broker, 1, broker);
             }

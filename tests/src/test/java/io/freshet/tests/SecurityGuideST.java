@@ -3,6 +3,9 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +44,10 @@ class SecurityGuideST {
         }
         page = Files.readString(distribution.resolve("docs/guides/security.md"));
         httpPage = Files.readString(distribution.resolve("docs/guides/http-security.md"))
-                .replace(":8443", ":" + FreshetProcess.freePort())
+                .replace(":8443", ":" + Ports.free())
                 .replace("-u admin", "-u admin:admin-secret");
         for (String port : List.of("9092", "9093", "9094")) {
-            page = page.replace(":" + port, ":" + FreshetProcess.freePort());
+            page = page.replace(":" + port, ":" + Ports.free());
         }
     }
 

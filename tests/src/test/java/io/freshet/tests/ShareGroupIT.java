@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ class ShareGroupIT {
 
     @Test
     void recordsGoToOneMemberEachAndStayDoneAfterARestart() throws Exception {
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 2);
             produce(server, 0, 20);
@@ -73,7 +73,7 @@ class ShareGroupIT {
             }
             assertThat(done).doesNotHaveDuplicates().hasSize(20);
         }
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server);
                 var consumer = consumer(server)) {
             produce(server, 20, 25);
@@ -94,7 +94,7 @@ class ShareGroupIT {
 
     @Test
     void releasedRecordsComeAgainAndRejectedOnesDoNot() throws Exception {
-        try (SmallServer server = start()) {
+        try (EmbeddedServer server = start()) {
             try (Admin admin = admin(server)) {
                 prepare(admin, 1);
             }
@@ -102,7 +102,7 @@ class ShareGroupIT {
         }
     }
 
-    private static void releaseAndReject(SmallServer server) {
+    private static void releaseAndReject(EmbeddedServer server) {
         try (var consumer = consumer(server)) {
             produce(server, 0, 3);
             Map<String, Integer> deliveries = new HashMap<>();
@@ -127,7 +127,7 @@ class ShareGroupIT {
 
     @Test
     void whatAMemberHoldsGoesToOthersWhenItsTimeIsOverOrItsConnectionEnds() throws Exception {
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 1);
             configure(admin, "share.record.lock.duration.ms", "1000");
@@ -148,7 +148,7 @@ class ShareGroupIT {
     @Test
     void rejectedRecordsGoToTheDeadLetterQueue() throws Exception {
         String dead = "dlq.jobs";
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             admin.updateFeatures(
                             Map.of("share.version", new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE)),
@@ -187,7 +187,7 @@ class ShareGroupIT {
     void aFetchWaitsForItsMinimumNumberOfBytes() throws Exception {
         int minBytes = 3_000;
         String job = "x".repeat(100);
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 1);
             Map<String, Object> withLongTimeout = Map.of("fetch.min.bytes", minBytes, "fetch.max.wait.ms", 10_000);
@@ -205,7 +205,7 @@ class ShareGroupIT {
     @Test
     void offsetsAreDescribedAlteredAndDeleted() throws Exception {
         TopicPartition partition = new TopicPartition(TOPIC, 0);
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 1);
             produce(server, 0, 10);
@@ -240,17 +240,17 @@ class ShareGroupIT {
                 .get(partition);
     }
 
-    private SmallServer start() {
-        return SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), SMALL);
+    private EmbeddedServer start() {
+        return EmbeddedServer.start(data.resolve("node"), SMALL);
     }
 
-    private static Admin admin(SmallServer server) {
+    private static Admin admin(EmbeddedServer server) {
         return Admin.create(Map.of("bootstrap.servers", server.bootstrap()));
     }
 
     @Test
     void aMemberThatTakesFewerRecordsThanABatchHasGetsThoseOfAllPartitions() throws Exception {
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server)) {
             prepare(admin, 3);
             produce(server, 0, 90);
@@ -275,7 +275,7 @@ class ShareGroupIT {
 
     @Test
     void aMemberContinuesAfterOneOfItsTopicsWithManyPartitionsIsDeleted() throws Exception {
-        try (SmallServer server = start();
+        try (EmbeddedServer server = start();
                 Admin admin = admin(server);
                 var producer = producer(server)) {
             prepare(admin, 1);
@@ -320,13 +320,13 @@ class ShareGroupIT {
                 .get(30, TimeUnit.SECONDS);
     }
 
-    private static void produce(SmallServer server, int from, int to) {
+    private static void produce(EmbeddedServer server, int from, int to) {
         try (KafkaProducer<String, String> producer = producer(server)) {
             names(from, to).forEach(name -> producer.send(new ProducerRecord<>(TOPIC, name, name)));
         }
     }
 
-    private static KafkaProducer<String, String> producer(SmallServer server) {
+    private static KafkaProducer<String, String> producer(EmbeddedServer server) {
         return new KafkaProducer<>(
                 Map.of("bootstrap.servers", server.bootstrap()), new StringSerializer(), new StringSerializer());
     }
@@ -335,11 +335,11 @@ class ShareGroupIT {
         return IntStream.range(from, to).mapToObj(i -> "job-" + i).toList();
     }
 
-    private static KafkaShareConsumer<String, String> consumer(SmallServer server) {
+    private static KafkaShareConsumer<String, String> consumer(EmbeddedServer server) {
         return consumer(server, Map.of("share.acknowledgement.mode", "explicit"));
     }
 
-    private static KafkaShareConsumer<String, String> consumer(SmallServer server, Map<String, Object> own) {
+    private static KafkaShareConsumer<String, String> consumer(EmbeddedServer server, Map<String, Object> own) {
         Map<String, Object> settings = new HashMap<>(own);
         settings.put("bootstrap.servers", server.bootstrap());
         settings.put("group.id", GROUP);

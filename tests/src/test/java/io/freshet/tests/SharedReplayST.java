@@ -3,6 +3,8 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.net.URI;
@@ -119,7 +121,7 @@ class SharedReplayST {
 
     private FreshetProcess start(Map<String, String> environment, long cacheMib, String... options)
             throws IOException, InterruptedException {
-        httpPort = FreshetProcess.freePort();
+        httpPort = Ports.free();
         List<String> all = new ArrayList<>(List.of(
                 "--override",
                 "http.listener=localhost:" + httpPort,

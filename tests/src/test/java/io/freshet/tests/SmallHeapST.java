@@ -4,6 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
@@ -51,7 +53,7 @@ class SmallHeapST {
     @ParameterizedTest
     @ValueSource(strings = {"block", "s3"})
     void rejectsWritesAndStaysAliveWhileTheStoreDoesNotRespond(String lane) throws Exception {
-        int httpPort = FreshetProcess.freePort();
+        int httpPort = Ports.free();
         Map<String, String> environment = new HashMap<>();
         environment.put("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=512m");
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET)) {

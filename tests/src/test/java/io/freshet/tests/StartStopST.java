@@ -4,6 +4,10 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the messages and exit codes of the packaged server on startup, failed startup and shutdown. */
 @Slow.Tools
-@LongRun
 class StartStopST {
     private static final String SMALL_WAL = "wal.capacity.bytes=67108864";
     private static final String NODE_ID = "739117";
@@ -50,10 +53,11 @@ class StartStopST {
             assertRejected(samePort, "cannot bind localhost:" + server.port());
 
             long begin = System.nanoTime();
-            assertThat(server.interrupt()).isEqualTo(130);
+            server.signal("INT");
+            assertThat(server.awaitExit()).isEqualTo(130);
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
-            assertThat(Files.readString(server.errors())).doesNotContain("Exception", "\tat ", "WARN", "ERROR");
-            assertThat(Files.readString(server.errors()).stripTrailing()).endsWith("Stopped");
+            assertThat(Files.readString(server.logFile())).doesNotContain("Exception", "\tat ", "WARN", "ERROR");
+            assertThat(Files.readString(server.logFile()).stripTrailing()).endsWith("Stopped");
         }
     }
 
@@ -107,6 +111,7 @@ class StartStopST {
     }
 
     @Test
+    @Expects(Expects.FAILED_DEVICE)
     void theProcessOutlivesAWalThatFails() throws Exception {
         try (FreshetProcess server = FreshetProcess.start(data(), small())) {
             assertThat(server.stop()).isZero();
@@ -128,7 +133,7 @@ class StartStopST {
                 assertThatThrownBy(() -> sent.get(sent.size() - 1).get()).isInstanceOf(ExecutionException.class);
             }
             assertThat(server.isAlive()).isTrue();
-            assertThat(Files.readString(server.errors())).contains("it acknowledges no further writes");
+            assertThat(Files.readString(server.logFile())).contains("it acknowledges no further writes");
         }
         try (FreshetProcess server = FreshetProcess.start(data(), small())) {
             assertThat(server.stop()).isZero();
@@ -165,7 +170,7 @@ class StartStopST {
     @Test
     void kafkasOwnScriptsFormatStartAndStop() throws Exception {
         Path properties = directory.resolve("server.properties");
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         Files.writeString(
                 properties,
                 String.join(
@@ -238,7 +243,7 @@ class StartStopST {
                         .isZero();
             }
             assertThat(server.stop()).isZero();
-            assertThat(Files.readString(server.errors())).doesNotContain("WARN", "ERROR", "Exception");
+            assertThat(Files.readString(server.logFile())).doesNotContain("WARN", "ERROR", "Exception");
         }
     }
 

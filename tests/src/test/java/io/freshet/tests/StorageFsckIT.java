@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.SegmentCheckpoint.EpochStart;
 import io.freshet.storage.format.BlockEntry;
@@ -18,6 +17,7 @@ import io.freshet.storage.format.ObjectEncoder;
 import io.freshet.storage.format.ObjectFormat;
 import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentContent;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -90,11 +90,11 @@ class StorageFsckIT {
         return new Result(code, output.toString(), errors.toString());
     }
 
-    private SmallServer start(Path data, Path store, String lane) {
+    private EmbeddedServer start(Path data, Path store, String lane) {
         return start(data, store, lane, Map.of());
     }
 
-    private SmallServer start(Path data, Path store, String lane, Map<String, String> more) {
+    private EmbeddedServer start(Path data, Path store, String lane, Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(more);
         settings.put("storage.uri", store.toUri().toString());
         settings.put("wal.lanes", lane);
@@ -102,11 +102,11 @@ class StorageFsckIT {
         settings.put("metadata.mirror", "off");
         settings.put("storage.upload.interval.ms", "600000");
         settings.put("wal.s3.puts.per.second", "1000");
-        return SmallServer.start(data, 0, WalDevices.ofThisMachine(), settings);
+        return EmbeddedServer.start(data, settings);
     }
 
     /** Each record is a batch, and in the s3 lane a slot, of its own. */
-    private static void produce(SmallServer server, int records) throws Exception {
+    private static void produce(EmbeddedServer server, int records) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             for (int i = 0; i < records; i++) {
                 byte[] value = ("record " + System.nanoTime()).getBytes(StandardCharsets.UTF_8);
@@ -116,7 +116,7 @@ class StorageFsckIT {
     }
 
     /** Offset and value of every record. */
-    private static List<String> consume(SmallServer server) {
+    private static List<String> consume(EmbeddedServer server) {
         List<String> seen = new ArrayList<>();
         try (KafkaConsumer<byte[], byte[]> consumer = new Clients(server.bootstrap()).consumer(Map.of())) {
             consumer.assign(List.of(PARTITION));
@@ -172,7 +172,7 @@ class StorageFsckIT {
 
     @Test
     void fsckOfARunningNodeFindsMissingDamagedAndStrangeSlots() throws Exception {
-        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
+        try (EmbeddedServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             Result clean = storage("fsck", "--http", server.http(), "--deep", "--output", "json");
@@ -216,14 +216,14 @@ class StorageFsckIT {
     void slotsOfASealedWalAreVerifiedUpToItsSeal() throws Exception {
         Path image;
         Path data = directory.resolve("data");
-        try (SmallServer server = start(data, bucket, "s3")) {
+        try (EmbeddedServer server = start(data, bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             image = crashImage();
         }
         Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(image, rebuilt).code()).isZero();
-        try (SmallServer server = start(rebuilt, image, "s3")) {
+        try (EmbeddedServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).hasSize(RECORDS);
             Result clean = storage("fsck", "--http", server.http(), "--deep", "--output", "json");
             assertThat(clean.code()).as(clean.toString()).isZero();
@@ -244,7 +244,7 @@ class StorageFsckIT {
     void walsOfOtherNodesCountAfterARebuild() throws Exception {
         List<String> before;
         Path image;
-        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
+        try (EmbeddedServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
@@ -253,7 +253,7 @@ class StorageFsckIT {
         Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(image, rebuilt, "--node-id", "2").code()).isZero();
         for (int start = 0; start < 2; start++) {
-            try (SmallServer server = start(rebuilt, image, "s3", Map.of("node.id", "2"))) {
+            try (EmbeddedServer server = start(rebuilt, image, "s3", Map.of("node.id", "2"))) {
                 assertThat(consume(server)).isEqualTo(before);
             }
         }
@@ -264,7 +264,7 @@ class StorageFsckIT {
     void lossInTheWalIsAcceptedOnlyWhenAsked(String loss) throws Exception {
         Path image;
         List<String> before;
-        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
+        try (EmbeddedServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
@@ -285,12 +285,12 @@ class StorageFsckIT {
         Result accepted = rebuild(image, rebuilt, "--accept-loss");
         assertThat(accepted.code()).as(accepted.toString()).isEqualTo(1);
         assertThat(accepted.output()).contains("Wrote the metadata", "keep all records");
-        try (SmallServer server = start(rebuilt, image, "s3")) {
+        try (EmbeddedServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).isEqualTo(before.subList(0, 7));
             produce(server, 3);
             assertThat(consume(server)).hasSize(10).containsAll(before.subList(0, 7));
         }
-        try (SmallServer server = start(rebuilt, image, "s3")) {
+        try (EmbeddedServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).as("after one more start").hasSize(10);
         }
     }
@@ -299,7 +299,7 @@ class StorageFsckIT {
     void aSlotThatTheBucketLostStopsTheStartUntilItIsRestoredOrDiscarded() throws Exception {
         Path image;
         List<String> before;
-        try (SmallServer server = start(directory.resolve("data"), bucket, "s3")) {
+        try (EmbeddedServer server = start(directory.resolve("data"), bucket, "s3")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             produce(server, RECORDS);
             before = consume(server);
@@ -320,7 +320,7 @@ class StorageFsckIT {
         assertThat(lost).doesNotExist();
         Result ended = storage(command);
         assertThat(ended.code()).as(ended.toString()).isZero();
-        try (SmallServer server = start(rebuilt, image, "s3")) {
+        try (EmbeddedServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).isEqualTo(before.subList(0, 7));
         }
         Result again = storage(command);
@@ -352,7 +352,7 @@ class StorageFsckIT {
     }
 
     /** With this group protocol, offsets are committed and fetched by topic ID once the consumer has the topic's metadata. */
-    private static KafkaConsumer<byte[], byte[]> member(SmallServer server) {
+    private static KafkaConsumer<byte[], byte[]> member(EmbeddedServer server) {
         return new Clients(server.bootstrap())
                 .consumer(Map.of("group.id", "billing", "group.protocol", "consumer", "enable.auto.commit", "false"));
     }
@@ -365,7 +365,7 @@ class StorageFsckIT {
         TopicState log;
         TopicState offsetsTopic;
         Path image;
-        try (SmallServer server =
+        try (EmbeddedServer server =
                         start(directory.resolve("data"), bucket, "s3", Map.of("offsets.topic.num.partitions", "7"));
                 Admin admin = new Clients(server.bootstrap()).admin();
                 KafkaConsumer<byte[], byte[]> consumer = member(server)) {
@@ -420,7 +420,7 @@ class StorageFsckIT {
         assertThat(result.output()).contains("node 3", "bin/freshet-server-start.sh " + config);
         assertThat(result.errors()).doesNotContain("WARNING");
 
-        try (SmallServer server = start(rebuilt, image, "s3", settings);
+        try (EmbeddedServer server = start(rebuilt, image, "s3", settings);
                 Admin admin = new Clients(server.bootstrap()).admin();
                 KafkaConsumer<byte[], byte[]> consumer = member(server)) {
             consumer.assign(List.of(PARTITION));
@@ -460,7 +460,7 @@ class StorageFsckIT {
         Path data = directory.resolve("data");
         List<String> seen = List.of();
         for (int life = 0; life < 3; life++) {
-            try (SmallServer server = start(data, bucket, "block")) {
+            try (EmbeddedServer server = start(data, bucket, "block")) {
                 if (life == 0) {
                     new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
                 }
@@ -481,7 +481,7 @@ class StorageFsckIT {
         List<String> before;
         Path image;
         Path wal = directory.resolve("volume");
-        try (SmallServer server = start(data, bucket, "block")) {
+        try (EmbeddedServer server = start(data, bucket, "block")) {
             produce(server, 5);
             before = consume(server);
             image = crashImage();
@@ -491,7 +491,7 @@ class StorageFsckIT {
         assertThat(rebuild(image, rebuilt).output()).contains("log-0: stream 1, offsets [0, 30)");
         Files.copy(wal, Files.createDirectories(rebuilt.resolve("wal")).resolve("block.wal"));
         for (int life = 0; life < 2; life++) {
-            try (SmallServer server = start(rebuilt, image, "block")) {
+            try (EmbeddedServer server = start(rebuilt, image, "block")) {
                 assertThat(consume(server)).isEqualTo(before);
             }
         }
@@ -511,7 +511,7 @@ class StorageFsckIT {
         Result accepted = rebuild(bucket, rebuilt, "--accept-loss");
         assertThat(accepted.code()).isEqualTo(1);
         assertThat(accepted.output()).contains("log-0: stream 1, offsets [20, 30)", "Wrote the metadata");
-        try (SmallServer server = start(rebuilt, bucket, "block")) {
+        try (EmbeddedServer server = start(rebuilt, bucket, "block")) {
             assertThat(consume(server)).isEqualTo(before.subList(20, 30));
             produce(server, 1);
             assertThat(consume(server).get(10)).startsWith("30 ");
@@ -525,7 +525,7 @@ class StorageFsckIT {
         Path rebuilt = directory.resolve("rebuilt");
         assertThat(rebuild(bucket, rebuilt, "--deep").output()).contains("DAMAGED data/", "Nothing was written");
         assertThat(rebuild(bucket, rebuilt, "--deep", "--accept-loss").output()).contains("offsets [0, 20)");
-        try (SmallServer server = start(rebuilt, bucket, "block")) {
+        try (EmbeddedServer server = start(rebuilt, bucket, "block")) {
             assertThat(consume(server)).isEqualTo(before.subList(0, 20));
             produce(server, 1);
             assertThat(consume(server)).hasSize(21);
@@ -561,7 +561,7 @@ class StorageFsckIT {
         Result result = rebuild(bucket, rebuilt, "--deep");
         assertThat(result.code()).as(result.toString()).isZero();
         assertThat(result.output()).contains("offsets [0, 30) in 3 segments", "3 of 6 objects");
-        try (SmallServer server = start(rebuilt, bucket, "block")) {
+        try (EmbeddedServer server = start(rebuilt, bucket, "block")) {
             assertThat(consume(server)).isEqualTo(before);
             produce(server, 1);
             assertThat(consume(server).get(30)).startsWith("30 ");

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.cli.storage.StorageCommand;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,7 +37,7 @@ import picocli.CommandLine;
 @Timeout(120)
 class StorageRestoreIT {
     private static final String TOPIC = "log";
-    /** More than {@link SmallServer} collects before it uploads. */
+    /** More than {@link EmbeddedServer} collects before it uploads. */
     private static final int RECORDS_PER_UPLOAD = 5;
 
     private final Map<String, String> settings = new HashMap<>();
@@ -51,7 +52,7 @@ class StorageRestoreIT {
     void configure() throws IOException {
         bucket = Files.createDirectory(directory.resolve("bucket"));
         image = directory.resolve("image");
-        String controller = "127.0.0.1:" + FreshetProcess.freePort();
+        String controller = "127.0.0.1:" + Ports.free();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", "1");
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + controller);
@@ -64,7 +65,7 @@ class StorageRestoreIT {
 
     @Test
     void uploadsAfterTheEndOfTheMirrorAreNotAssumedToBeInTheBlockWal() throws Exception {
-        try (SmallServer server = start("lost");
+        try (EmbeddedServer server = start("lost");
                 KafkaProducer<byte[], byte[]> producer = producer(server)) {
             send(producer, 1);
             copy("meta");
@@ -94,7 +95,7 @@ class StorageRestoreIT {
     void aMirrorThatWasTurnedOffIsRestoredOnlyWithAcceptLossAndThePrintedStepsStartTheNode() throws Exception {
         settings.put("wal.lanes", "s3");
         settings.put("wal.lane", "s3");
-        try (SmallServer server = start("lost");
+        try (EmbeddedServer server = start("lost");
                 KafkaProducer<byte[], byte[]> producer = producer(server);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             send(producer, 1);
@@ -125,7 +126,7 @@ class StorageRestoreIT {
                                 .code()
                         == 0);
         settings.put("storage.uri", uri);
-        try (SmallServer server = start("restored");
+        try (EmbeddedServer server = start("restored");
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             send(producer, 1);
             assertThat(server.text("/metrics")).containsPattern("freshet_metadata_mirror_active\\S* 1");
@@ -134,10 +135,10 @@ class StorageRestoreIT {
 
     @Test
     void anotherControllerDoesNotReplaceARunningSingleVoter() throws Exception {
-        try (SmallServer server = start("running")) {
+        try (EmbeddedServer server = start("running")) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
             settings.put("node.id", "2");
-            settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + FreshetProcess.freePort());
+            settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + Ports.free());
 
             Result result = run(bucket, "second");
 
@@ -148,11 +149,11 @@ class StorageRestoreIT {
 
     private record Result(int code, String output) {}
 
-    private SmallServer start(String data) {
-        return SmallServer.start(directory.resolve(data), 0, WalDevices.ofThisMachine(), settings);
+    private EmbeddedServer start(String data) {
+        return EmbeddedServer.start(directory.resolve(data), settings);
     }
 
-    private static KafkaProducer<byte[], byte[]> producer(SmallServer server) throws Exception {
+    private static KafkaProducer<byte[], byte[]> producer(EmbeddedServer server) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic(TOPIC, 1, Map.of());
         return clients.producer(Map.of());

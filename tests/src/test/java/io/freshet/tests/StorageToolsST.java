@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -77,7 +80,7 @@ class StorageToolsST {
             createTopics(server);
             produce(server, 0);
             before = consume(server);
-            server.kill9();
+            server.kill();
         }
         delete(data);
         Path map = Files.writeString(directory.resolve("map.json"), mapOf());
@@ -109,7 +112,7 @@ class StorageToolsST {
                     .createTopic("empty", 1, Map.of("retention.ms", "123456789", "max.message.bytes", "123456"));
             produce(server, 0);
             before = consume(server);
-            server.kill9();
+            server.kill();
         }
         delete(data);
         Path rebuilt = directory.resolve("rebuilt");
@@ -132,7 +135,7 @@ class StorageToolsST {
     @Test
     void aRunningServersStorageIsShownAndItsDamageFound() throws Exception {
         Path data = directory.resolve("data");
-        String http = "localhost:" + FreshetProcess.freePort();
+        String http = "localhost:" + Ports.free();
         try (FreshetProcess server = FreshetProcess.start(
                 data, "--override", "http.listener=" + http, "--override", "storage.upload.interval.ms=200")) {
             createTopics(server);
@@ -269,7 +272,7 @@ class StorageToolsST {
         assertThat(again.code()).isEqualTo(2);
         assertThat(again.errors()).contains("is not empty");
 
-        String http = "localhost:" + FreshetProcess.freePort();
+        String http = "localhost:" + Ports.free();
         try (FreshetProcess server =
                 FreshetProcess.start(rebuilt, environment, "--bucket", bucket, "--override", "http.listener=" + http)) {
             assertThat(consume(server)).isEqualTo(before);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
@@ -65,10 +67,10 @@ class StoreFaultIT {
 
     private void assertEveryFaultOnlyDelays(String lane) throws Exception {
         Map<String, String> settings = Map.of("storage.uri", s3.uri(), "wal.lanes", lane, "wal.lane", lane);
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         Workload writers;
-        try (SmallServer server =
-                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer server =
+                EmbeddedServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("survivors", PARTITIONS, Map.of());
             writers = clients.workload("survivors", PARTITIONS)
@@ -93,8 +95,8 @@ class StoreFaultIT {
             }
             await().atMost(Duration.ofSeconds(20)).until(() -> server.status("/readyz") == 200);
         }
-        try (SmallServer again =
-                SmallServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer again =
+                EmbeddedServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), settings)) {
             writers.awaitProgress();
             writers.verify();
             assertThat(again.hasFailed()).isFalse();

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,10 +38,8 @@ class StreamsGroupIT {
 
     @Test
     void instancesJoinAndLeaveAndEachRecordCountsOnce() throws Exception {
-        try (SmallServer server = SmallServer.start(
+        try (EmbeddedServer server = EmbeddedServer.start(
                         directory.resolve("data"),
-                        0,
-                        WalDevices.ofThisMachine(),
                         Map.of(
                                 "offsets.topic.num.partitions", "1",
                                 "transaction.state.log.num.partitions", "2",
@@ -89,7 +87,7 @@ class StreamsGroupIT {
         }
     }
 
-    private KafkaStreams instance(SmallServer server, String name) {
+    private KafkaStreams instance(EmbeddedServer server, String name) {
         return CountingStream.create(
                 server.bootstrap(), directory.resolve(name).toString(), Map.of("group.protocol", "streams"));
     }

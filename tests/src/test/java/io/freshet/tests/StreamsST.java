@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,10 +40,8 @@ class StreamsST {
 
     @Test
     void outputEqualsInputHoweverOftenTheApplicationIsKilled() throws Exception {
-        try (SmallServer server = SmallServer.start(
+        try (EmbeddedServer server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "2"))) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic(CountingStream.INPUT, PARTITIONS, Map.of());

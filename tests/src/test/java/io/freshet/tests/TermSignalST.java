@@ -4,6 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,14 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SIGTERM ends nodes with one role with exit code 0. {@link StartStopST} covers nodes with both roles. */
 @Slow.Tools
-@LongRun
 class TermSignalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -29,28 +30,26 @@ class TermSignalST {
     Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final List<Process> started = new ArrayList<>();
+    private final List<ServerProcess> started = new ArrayList<>();
 
     @AfterEach
-    void killAll() throws InterruptedException {
-        for (Process process : started) {
-            process.destroyForcibly().waitFor();
-        }
+    void killAll() {
+        started.forEach(ServerProcess::close);
     }
 
     @Test
     void aStartingBrokerARunningBrokerAndAControllerExitWithZero() throws Exception {
-        int port = FreshetProcess.freePort();
+        int port = Ports.free();
         Path controllerFile = format(1, "controller", "CONTROLLER://127.0.0.1:" + port, port);
         Path brokerFile = format(2, "broker", "PLAINTEXT://127.0.0.1:" + (port + 3), port);
 
-        Process starting = start(brokerFile);
+        ServerProcess starting = start(brokerFile);
         awaitResponse(port + 2, "/readyz", "waiting for the metadata quorum");
         awaitResponse(port + 2, "/livez", "ok");
         assertStops(starting);
 
-        Process controller = start(controllerFile);
-        Process broker = start(brokerFile);
+        ServerProcess controller = start(controllerFile);
+        ServerProcess broker = start(brokerFile);
         awaitResponse(port + 1, "/metrics", "freshet_node_ready 1");
         awaitResponse(port + 2, "/metrics", "freshet_node_ready 1");
         assertStops(controller);
@@ -83,13 +82,13 @@ class TermSignalST {
         return file;
     }
 
-    private Process start(Path file) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(Command.script("freshet"), "server", file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log(file).toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=2500m");
-        Process process = builder.start();
+    private ServerProcess start(Path file) throws Exception {
+        ServerProcess process = new ServerProcess(
+                "",
+                log(file),
+                Map.of("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=2500m"),
+                List.of(Command.script("freshet"), "server", file.toString()));
+        process.launch();
         started.add(process);
         return process;
     }
@@ -109,11 +108,7 @@ class TermSignalST {
                         .contains(text));
     }
 
-    private static void assertStops(Process process) throws InterruptedException {
-        process.destroy();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS))
-                .as("exited within 60 s")
-                .isTrue();
-        assertThat(process.exitValue()).isZero();
+    private static void assertStops(ServerProcess process) {
+        assertThat(process.stop(Duration.ofSeconds(60))).isZero();
     }
 }

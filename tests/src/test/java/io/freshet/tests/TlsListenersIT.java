@@ -9,7 +9,7 @@ import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class TlsListenersIT {
 
     private static Certificates certificates;
     private static Path renewable;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -86,7 +86,7 @@ class TlsListenersIT {
                 "listener.name.elsewhere.",
                 "PKCS12",
                 certificates.issue("elsewhere.p12", "CN=elsewhere", "dns:elsewhere.example", -1, 365));
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
     }
 
     private static void store(Map<String, String> values, String prefix, String type, Path store) {
@@ -233,7 +233,7 @@ class TlsListenersIT {
     }
 
     private static void assertStartFails(Map<String, String> values, String message) {
-        assertThatThrownBy(() -> SmallServer.start(directory.resolve("refused"), 0, WalDevices.ofThisMachine(), values)
+        assertThatThrownBy(() -> EmbeddedServer.start(directory.resolve("refused"), values)
                         .close())
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining(message)

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ class TokenAuthenticationIT {
     static Path directory;
 
     private static TokenIssuer issuer;
-    private static SmallServer server;
+    private static EmbeddedServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -39,7 +39,7 @@ class TokenAuthenticationIT {
         values.put("listener.security.protocol.map", "TOKENS:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         values.put("listener.name.tokens.sasl.enabled.mechanisms", "OAUTHBEARER");
         values.putAll(issuer.trustedBy("tokens", keys));
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), values);
+        server = EmbeddedServer.start(directory.resolve("data"), values);
     }
 
     @AfterAll

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class TransactionsIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private Clients clients;
 
     @BeforeEach
@@ -70,7 +70,7 @@ class TransactionsIT {
                 "transaction.state.log.num.partitions", "2",
                 "transaction.abort.timed.out.transaction.cleanup.interval.ms", "200"));
         settings.putAll(overrides);
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+        server = EmbeddedServer.start(directory.resolve("data"), settings);
         clients = new Clients(server.bootstrap());
     }
 

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -32,8 +35,8 @@ class TutorialST {
     @Test
     void anAvroProducerAndASchemaChangeReachTheTable() throws Exception {
         python = Path.of(ForeignClients.recentPython());
-        String port = Integer.toString(FreshetProcess.freePort());
-        String httpPort = Integer.toString(FreshetProcess.freePort());
+        String port = Integer.toString(Ports.free());
+        String httpPort = Integer.toString(Ports.free());
         page = Pattern.compile("9092|8080")
                 .matcher(Files.readString(FreshetProcess.distribution().resolve("docs/get-started/tutorial.md")))
                 .replaceAll(found -> found.group().equals("9092") ? port : httpPort)

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.ReadingGroup.Library;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class UndeleteST {
     @BeforeEach
     void startUnderLoad() throws Exception {
         ForeignClients.recentPython();
-        cluster = Cluster.start(FreshetProcess.distribution(), temp.resolve("nodes"), 3, SETTINGS, Map.of());
+        cluster = Cluster.of(temp.resolve("nodes"), 3).settings(SETTINGS).start();
         clients = new Clients(cluster.bootstrap());
         admin = clients.admin();
         clients.createTopic(TOPIC, PARTITIONS.size(), Map.of());

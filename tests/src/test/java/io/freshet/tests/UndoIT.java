@@ -9,6 +9,7 @@ import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.undo.UndoCommands;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.command.client.BrokerCommands;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,13 +54,13 @@ class UndoIT {
     @TempDir
     static Path directory;
 
-    private static BrokersInOneProcess cluster;
+    private static EmbeddedCluster cluster;
     private static Clients clients;
     private static Admin admin;
 
     @BeforeAll
     static void start() {
-        cluster = new BrokersInOneProcess(
+        cluster = new EmbeddedCluster(
                 directory,
                 2,
                 Map.of(

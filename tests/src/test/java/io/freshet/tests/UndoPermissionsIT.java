@@ -8,7 +8,7 @@ import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.undo.UndoCommands;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.command.client.BrokerCommands;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ class UndoPermissionsIT {
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users",
                 "User:admin");
-        try (SmallServer server = SmallServer.start(data.resolve("node"), 0, WalDevices.ofThisMachine(), settings);
+        try (EmbeddedServer server = EmbeddedServer.start(data.resolve("node"), settings);
                 Admin admin = Admin.create(client(server, "admin"))) {
             admin.createAcls(List.of(
                             allow("*", ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE),
@@ -112,7 +112,7 @@ class UndoPermissionsIT {
                 new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
-    private static Map<String, Object> client(SmallServer server, String user) {
+    private static Map<String, Object> client(EmbeddedServer server, String user) {
         return Map.of(
                 "bootstrap.servers",
                 server.bootstrap(),

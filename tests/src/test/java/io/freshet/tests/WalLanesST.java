@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.format.SlotObjects;
+import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
@@ -101,7 +102,7 @@ class WalLanesST {
                 clients.createTopic(name, 2, Map.of("segment.ms", Integer.toString(7000 + round)));
                 assertThat(directory.resolve("data/wal")).doesNotExist();
                 pause(2000);
-                server.kill9();
+                server.kill();
                 boolean isDeleted = round % 2 == 0;
                 if (isDeleted) {
                     Directories.delete(directory.resolve("data"));
@@ -143,7 +144,7 @@ class WalLanesST {
                     setLane(clients, topics.get(random.nextInt(2)), random.nextBoolean() ? "block" : "s3");
                     pause(300);
                 }
-                server.kill9();
+                server.kill();
                 server.start();
                 System.out.println("round " + round + ": ready again after " + server.readyMs() + " ms");
             }
@@ -185,8 +186,8 @@ class WalLanesST {
                     .start();
             writers.awaitProgress();
             fenceLane();
-            assertThat(server.awaitEnd()).isEqualTo(1);
-            assertThat(Files.readString(server.errors())).contains("Shutting down this node");
+            assertThat(server.awaitExit()).isEqualTo(1);
+            assertThat(Files.readString(server.logFile())).contains("Shutting down this node");
             server.start();
             writers.awaitProgress();
             writers.verify();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.BrokerServer;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,7 +55,7 @@ class WithoutQuorumIT {
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "3",
                 "group.initial.rebalance.delay.ms", "0");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 4, settings);
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 4, settings);
                 KafkaProducer<String, String> plain = producer(cluster, Map.of());
                 KafkaProducer<String, String> transactional = producer(cluster, Map.of("transactional.id", "tx"));
                 KafkaConsumer<String, String> consumer = consumer(cluster, "group")) {
@@ -140,7 +141,7 @@ class WithoutQuorumIT {
         });
     }
 
-    private List<String> readAll(BrokersInOneProcess cluster, String group) {
+    private List<String> readAll(EmbeddedCluster cluster, String group) {
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = consumer(cluster, group)) {
             consumer.subscribe(List.of("on-1", "on-4"));
@@ -155,13 +156,13 @@ class WithoutQuorumIT {
                 .toList();
     }
 
-    private static KafkaProducer<String, String> producer(BrokersInOneProcess cluster, Map<String, Object> own) {
+    private static KafkaProducer<String, String> producer(EmbeddedCluster cluster, Map<String, Object> own) {
         Map<String, Object> settings = new HashMap<>(own);
         settings.put("bootstrap.servers", cluster.bootstrap());
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
-    private static KafkaConsumer<String, String> consumer(BrokersInOneProcess cluster, String group) {
+    private static KafkaConsumer<String, String> consumer(EmbeddedCluster cluster, String group) {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers", cluster.bootstrap(),

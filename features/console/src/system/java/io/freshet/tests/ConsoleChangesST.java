@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +69,7 @@ class ConsoleChangesST {
         Logger logger = (Logger) LogManager.getLogger("kafka.authorizer.logger");
         logger.addAppender(appender);
         logger.setLevel(Level.INFO);
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory.resolve("cluster"), 3, settings(), ADMIN);
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory.resolve("cluster"), 3, settings(), ADMIN);
                 var member = new KafkaConsumer<>(
                         client(cluster, Map.of("group.id", "busy", "client.id", "busy-client")),
                         new StringDeserializer(),
@@ -139,14 +141,14 @@ class ConsoleChangesST {
         return settings;
     }
 
-    private static Map<String, Object> client(BrokersInOneProcess cluster, Map<String, Object> more) {
+    private static Map<String, Object> client(EmbeddedCluster cluster, Map<String, Object> more) {
         Map<String, Object> client = new HashMap<>(ADMIN);
         client.put("bootstrap.servers", cluster.bootstrap());
         client.putAll(more);
         return client;
     }
 
-    private static void prepare(BrokersInOneProcess cluster) throws Exception {
+    private static void prepare(EmbeddedCluster cluster) throws Exception {
         Admin admin = cluster.admin;
         try (var producer =
                 new KafkaProducer<>(client(cluster, Map.of()), new StringSerializer(), new StringSerializer())) {
@@ -183,7 +185,7 @@ class ConsoleChangesST {
                 new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
-    private void verify(BrokersInOneProcess cluster) throws Exception {
+    private void verify(EmbeddedCluster cluster) throws Exception {
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(cluster.leaders("orders").values())
                         .hasSize(5)
@@ -216,7 +218,7 @@ class ConsoleChangesST {
                 .isEqualTo("[1,2]");
     }
 
-    private String tool(BrokersInOneProcess cluster, String script, String... arguments) throws Exception {
+    private String tool(EmbeddedCluster cluster, String script, String... arguments) throws Exception {
         Path config = Files.write(
                 directory.resolve("client.properties"),
                 ADMIN.entrySet().stream().map(Object::toString).toList());

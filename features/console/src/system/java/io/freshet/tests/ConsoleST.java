@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.freshet.command.local.LocalCluster;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -252,7 +254,7 @@ class ConsoleST {
 
     @Test
     void usersAuthenticateAndWriteWhereTheyMay() throws Exception {
-        try (SmallServer secured = PasswordServer.start(directory.resolve("secured"))) {
+        try (EmbeddedServer secured = PasswordServer.start(directory.resolve("secured"))) {
             Map<String, Object> client = Map.of("bootstrap.servers", PasswordServer.plainAddress(secured));
             try (Admin admin = Admin.create(client)) {
                 admin.createTopics(List.of(new NewTopic("letters", 1, (short) 1)))

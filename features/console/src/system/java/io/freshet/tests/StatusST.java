@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.command.local.LocalCluster;
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.FakeClocks;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
-import io.freshet.tests.nemesis.FakeClocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Causes problems of brokers, the quorum and the store on real processes, and sees each appear and clear. */
 @Slow.Tools
 @Timeout(600)
+@Expects(Expects.LOST_SESSION)
 class StatusST {
     private static final String[] BLOCK_WAL = {
         "wal.lanes=block", "wal.lane=block", "wal.takeover.path=", "wal.capacity.bytes=25165824"
@@ -103,7 +108,7 @@ class StatusST {
     @Test
     @LongRun
     void theBackupTheStoreAndTheMirror() throws Exception {
-        String metrics = "127.0.0.1:" + FreshetProcess.freePort();
+        String metrics = "127.0.0.1:" + Ports.free();
         try (Store s3 = Store.start(directory.resolve("s3"), "data");
                 Store healthy = s3.newEndpoint();
                 WatchedServer server = start(
@@ -280,7 +285,7 @@ class StatusST {
             server.process().stop();
         }
         try (WatchedServer server = start(3, Map.of(), "wal.lane=s3")) {
-            assertThat(server.process().errors()).content().contains("the new values of wal.lane are ignored");
+            assertThat(server.process().logFile()).content().contains("the new values of wal.lane are ignored");
             server.process().stop();
             for (LocalClusterNode node :
                     LocalCluster.read(directory.resolve("data")).nodes()) {

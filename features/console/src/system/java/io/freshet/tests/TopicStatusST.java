@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +37,7 @@ class TopicStatusST {
     void tablesThatAreStalledIncompleteOrSkipEverything() throws Exception {
         try (WatchedServer server = start("table.writer.process=false");
                 Admin admin = server.clients().admin()) {
-            String registry = "http://127.0.0.1:" + FreshetProcess.freePort();
+            String registry = "http://127.0.0.1:" + Ports.free();
             createTable(server, "stalled", "avro", "table.schema.registry", registry);
             send(server.clients(), "stalled", 1, "\0\0\0\0\1\2");
             server.appears("table_stalled");
@@ -146,7 +149,7 @@ class TopicStatusST {
                     .until(() -> run(server, "link switch old --topics orders --quiet-period 1s") == 0);
             send(server.clients(), "orders", 1, "fed");
             server.awaitText("/metrics", "freshet_link_feed_lag_records{link=\"old\",topic=\"orders\"} 0");
-            source.kill9();
+            source.kill();
             send(server.clients(), "orders", 11_000, "x");
             server.appears("link", "link_feed");
             source.start();

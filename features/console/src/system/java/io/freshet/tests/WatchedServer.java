@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.command.local.LocalCluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +20,7 @@ record WatchedServer(FreshetProcess process, String http) implements AutoCloseab
 
     static WatchedServer start(Path data, int brokers, Map<String, String> environment, String... settings)
             throws Exception {
-        String http = "localhost:" + FreshetProcess.freePort();
+        String http = "localhost:" + Ports.free();
         List<String> size = brokers == 1
                 ? List.of("--override", "http.listener=" + http)
                 : List.of("--brokers", Integer.toString(brokers));
@@ -27,11 +29,7 @@ record WatchedServer(FreshetProcess process, String http) implements AutoCloseab
                 environment,
                 Stream.concat(size.stream(), Stream.of(settings).flatMap(setting -> Stream.of("--override", setting)))
                         .toArray(String[]::new));
-        return new WatchedServer(
-                process,
-                brokers == 1
-                        ? http
-                        : "localhost:" + LocalCluster.read(data).node(1).httpPort());
+        return new WatchedServer(process, process.http());
     }
 
     Clients clients() {

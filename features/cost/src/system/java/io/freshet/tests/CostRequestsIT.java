@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ class CostRequestsIT {
         return served;
     }
 
-    private static Map<String, Long> counted(SmallServer server) throws IOException, InterruptedException {
+    private static Map<String, Long> counted(EmbeddedServer server) throws IOException, InterruptedException {
         Map<String, Long> counted = new TreeMap<>();
         Matcher series = COUNTED.matcher(server.text("/metrics"));
         while (series.find()) {
@@ -107,7 +107,7 @@ class CostRequestsIT {
         }
     }
 
-    private Moment moment(SmallServer server) {
+    private Moment moment(EmbeddedServer server) {
         AtomicReference<Moment> found = new AtomicReference<>();
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             Map<String, Long> before = served();
@@ -142,8 +142,7 @@ class CostRequestsIT {
                 Integer.toString(160 << 20),
                 "storage.delete.grace.ms",
                 "100");
-        try (SmallServer server =
-                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings)) {
             Moment start = moment(server);
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("orders", 1, Map.of());

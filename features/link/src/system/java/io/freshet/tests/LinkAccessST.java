@@ -21,9 +21,11 @@ import io.freshet.link.cutover.CutoverResult;
 import io.freshet.link.cutover.GateResult;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.link.LinkCommandLine;
 import io.freshet.tests.link.LinkedCluster;
-import io.freshet.tests.link.SourceKafka;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +66,8 @@ class LinkAccessST {
     @TempDir
     static Path directory;
 
-    private static SourceKafka source;
-    private static SmallServer freshet;
+    private static KafkaProcess source;
+    private static EmbeddedServer freshet;
     private static Admin admin;
     private static LinkCommandLine link;
     private static String secured;
@@ -73,8 +75,8 @@ class LinkAccessST {
 
     @BeforeAll
     static void start() throws Exception {
-        secured = "127.0.0.1:" + SourceKafka.freePort();
-        source = SourceKafka.start(
+        secured = "127.0.0.1:" + Ports.free();
+        source = KafkaProcess.start(
                 directory.resolve("kafka"),
                 Map.of(
                         "listeners", "SASL_PLAINTEXT://" + secured,

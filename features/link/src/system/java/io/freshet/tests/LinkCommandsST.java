@@ -12,9 +12,12 @@ import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.link.Batches;
 import io.freshet.tests.link.LinkedCluster;
-import io.freshet.tests.link.SourceKafka;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +49,7 @@ class LinkCommandsST {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Path directory;
-    private SourceKafka source;
+    private KafkaProcess source;
     private String tlsListener;
     private String saslListener;
     private Certificates authority;
@@ -59,8 +62,8 @@ class LinkCommandsST {
         authority = new Certificates(Files.createDirectories(directory.resolve("certificates")));
         Path serverKeys = authority.issue("kafka.p12", "CN=kafka", "dns:localhost,ip:127.0.0.1", 0, 30);
         clientKeys = authority.asJks(authority.issue("link.p12", "CN=link", "dns:localhost", 0, 30));
-        tlsListener = "127.0.0.1:" + SourceKafka.freePort();
-        saslListener = "127.0.0.1:" + SourceKafka.freePort();
+        tlsListener = "127.0.0.1:" + Ports.free();
+        saslListener = "127.0.0.1:" + Ports.free();
         String users =
                 "org.apache.kafka.common.security.plain.PlainLoginModule required user_link=\"" + PASSWORD + "\";";
         Map<String, String> settings = new HashMap<>(Map.of(
@@ -87,7 +90,7 @@ class LinkCommandsST {
         settings.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT");
-        source = SourceKafka.start(directory.resolve("kafka"), settings);
+        source = KafkaProcess.start(directory.resolve("kafka"), settings);
     }
 
     @AfterAll
@@ -100,7 +103,7 @@ class LinkCommandsST {
         String orders = topicWithRecords("orders", 3_000);
         String spare = topicWithRecords("spare", 10);
         Path data = Files.createDirectories(directory.resolve("freshet")).resolve("data");
-        int httpPort = SourceKafka.freePort();
+        int httpPort = Ports.free();
         try (FreshetProcess freshet = FreshetProcess.start(
                         data,
                         "--override",

@@ -8,6 +8,7 @@ import io.freshet.command.client.BrokerCommands;
 import io.freshet.command.client.ClientFile;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cli.LinkCommand;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,7 +39,7 @@ class LinkPermissionsIT {
 
     @Test
     void onlyStatusIsAllowedWithoutAlter() throws Exception {
-        try (SmallServer server = PasswordServer.start(directory.resolve("data"));
+        try (EmbeddedServer server = PasswordServer.start(directory.resolve("data"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", PasswordServer.plainAddress(server)))) {
             address = server.bootstrap().split(",", -1)[1];
             admin.createAcls(List.of(new AclBinding(

@@ -4,12 +4,19 @@ package io.freshet.tests;
 import static io.freshet.tests.link.LinkCommandLine.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.tools.attach.VirtualMachine;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.link.Batches;
 import io.freshet.tests.link.LinkCommandLine;
-import io.freshet.tests.link.SourceKafka;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,9 +37,9 @@ class RackAwareSourceST {
     void copiesFromTheFollowerAndFromTheLeaderWhenTheFollowerFails(@TempDir Path directory) throws Exception {
         Map<String, String> settings =
                 Map.of("broker.rack", "b", "link.secret", "the-secret-of-all-brokers", "metadata.mirror", "async");
-        try (SourceKafka leader = SourceKafka.start(directory.resolve("kafka-1"), inRack("a"));
-                SourceKafka follower = leader.addBroker(directory.resolve("kafka-2"), 2, inRack("b"));
-                BrokersInOneProcess freshet = new BrokersInOneProcess(directory.resolve("freshet"), 1, settings);
+        try (KafkaProcess leader = KafkaProcess.start(directory.resolve("kafka-1"), inRack("a"));
+                KafkaProcess follower = leader.addBroker(directory.resolve("kafka-2"), 2, inRack("b"));
+                EmbeddedCluster freshet = new EmbeddedCluster(directory.resolve("freshet"), 1, settings);
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", leader.bootstrap()),
                         new StringSerializer(),
@@ -49,8 +56,8 @@ class RackAwareSourceST {
 
             write(producer);
             awaitEnd(freshet, 1 + RECORDS);
-            assertThat(follower.bytesOut(TOPIC)).isGreaterThan(RECORDS * RECORD_BYTES);
-            assertThat(leader.bytesOut(TOPIC)).isLessThan(RECORD_BYTES);
+            assertThat(bytesOut(follower)).isGreaterThan(RECORDS * RECORD_BYTES);
+            assertThat(bytesOut(leader)).isLessThan(RECORD_BYTES);
 
             follower.kill();
             write(producer);
@@ -74,8 +81,21 @@ class RackAwareSourceST {
     }
 
     /** Does not read from the source, which would count in its metrics. */
-    private static void awaitEnd(BrokersInOneProcess freshet, long offset) {
+    private static void awaitEnd(EmbeddedCluster freshet, long offset) {
         eventually(() -> assertThat(Batches.of(freshet.admin, TOPIC).get(0))
                 .anyMatch(batch -> batch.lastOffset() == offset - 1));
+    }
+
+    /** The bytes of the topic that a node has sent to consumers, by its own metric. */
+    @SuppressWarnings("BanJNDI") // The peer is a child process of the test.
+    private static long bytesOut(KafkaProcess kafka) throws Exception {
+        VirtualMachine jvm = VirtualMachine.attach(Long.toString(kafka.pid()));
+        try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {
+            ObjectName name = new ObjectName("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec,topic=" + TOPIC);
+            MBeanServerConnection beans = jmx.getMBeanServerConnection();
+            return beans.isRegistered(name) ? (Long) beans.getAttribute(name, "Count") : 0;
+        } finally {
+            jvm.detach();
+        }
     }
 }

@@ -5,9 +5,11 @@ import static io.freshet.tests.link.LinkCommandLine.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.link.Batches;
 import io.freshet.tests.link.LinkCommandLine;
-import io.freshet.tests.link.SourceKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,11 +68,11 @@ class SecuredSourceST {
     void copiesAndForwardsThroughFailuresOfTheSource() throws Exception {
         Certificates authority = new Certificates(directory.resolve("certificates"));
         Path keys = authority.issue("kafka.p12", "CN=kafka", "ip:127.0.0.1", 0, 30);
-        String address = "127.0.0.1:" + SourceKafka.freePort();
+        String address = "127.0.0.1:" + Ports.free();
         Path data = Files.createDirectories(directory.resolve("freshet")).resolve("data");
-        try (SourceKafka first = SourceKafka.start(directory.resolve("kafka-1"), settings(address, keys));
-                SourceKafka second = first.addBroker(
-                        directory.resolve("kafka-2"), 2, settings("127.0.0.1:" + SourceKafka.freePort(), keys));
+        try (KafkaProcess first = KafkaProcess.start(directory.resolve("kafka-1"), settings(address, keys));
+                KafkaProcess second =
+                        first.addBroker(directory.resolve("kafka-2"), 2, settings("127.0.0.1:" + Ports.free(), keys));
                 FreshetProcess freshet = FreshetProcess.start(
                         data,
                         "--override",
@@ -103,7 +105,7 @@ class SecuredSourceST {
             first.kill();
             link.awaitStatus("Cannot connect to the source");
             forward();
-            first.restart();
+            first.start();
             awaitForwarded();
 
             source.deleteTopics(List.of(AUDIT)).all().get();

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.schemas.api.SchemaId;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -44,15 +44,13 @@ class BuiltInSchemasIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private Clients clients;
 
     @BeforeEach
     void start() {
-        server = SmallServer.start(
+        server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of(
                         "registry.access",
                         "write",
@@ -145,8 +143,7 @@ class BuiltInSchemasIT {
 
         // With an authorizer, the console shows no records to anonymous users.
         server.close();
-        server = SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of("table.writer.process", "false"));
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 server.text("/api/topics/orders/records").replace("\\", ""))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.metadata.RegistryObjects;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,8 +30,8 @@ class LargeSchemasIT {
 
     @Test
     void commitsOfAlmostTheMaximumSizeReachEveryBroker(@TempDir Path directory) throws Exception {
-        try (BrokersInOneProcess cluster =
-                new BrokersInOneProcess(directory, BROKERS, Map.of("http.listener", "127.0.0.1:0"))) {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(directory, BROKERS, Map.of("http.listener", "127.0.0.1:0"))) {
             for (int id = 1; id <= BROKERS; id++) {
                 String body = JSON.writeValueAsString(Map.of("schemaType", "PROTOBUF", "schema", text(id), "id", id));
                 send(cluster, id, "POST", "/subjects/s" + id + "/versions?import=true", body);
@@ -53,7 +54,7 @@ class LargeSchemasIT {
         return "syntax = \"proto3\";\n// " + "\u0001".repeat(690_000) + "\nmessage M" + id + " { int32 a = 1; }\n";
     }
 
-    private JsonNode send(BrokersInOneProcess cluster, int broker, String method, String path, String body)
+    private JsonNode send(EmbeddedCluster cluster, int broker, String method, String path, String body)
             throws Exception {
         String address = cluster.server(broker).httpAddress().orElseThrow();
         HttpResponse<String> response = http.send(

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +36,7 @@ class RegistryPermissionsIT {
 
     @Test
     void producersRegisterAndConsumersRead() throws Exception {
-        try (SmallServer server =
+        try (EmbeddedServer server =
                         PasswordServer.start(directory.resolve("data"), Map.of("registry.listener", "127.0.0.1:0"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", PasswordServer.plainAddress(server)))) {
             admin.createAcls(List.of(onOrders("alice", AclOperation.WRITE), onOrders("eve", AclOperation.READ)))
@@ -80,7 +81,7 @@ class RegistryPermissionsIT {
 
     @Test
     void anAuthorizerWithoutHttpAuthenticationRulesOutChanges() throws Exception {
-        try (SmallServer server = PasswordServer.start(directory.resolve("data"), Map.of("http.login", "none"))) {
+        try (EmbeddedServer server = PasswordServer.start(directory.resolve("data"), Map.of("http.login", "none"))) {
             HttpVisitor anonymous = HttpVisitor.as("", "", server.http() + "/registry");
 
             HttpResponse<String> denied = anonymous.send("POST", "/subjects/orders-value/versions", STRING);

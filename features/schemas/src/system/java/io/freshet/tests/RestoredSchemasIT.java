@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.metadata.RegistryObjects;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,7 +44,7 @@ class RestoredSchemasIT {
     @BeforeEach
     void configure() throws IOException {
         bucket = Files.createDirectory(directory.resolve("bucket"));
-        String controller = "127.0.0.1:" + FreshetProcess.freePort();
+        String controller = "127.0.0.1:" + Ports.free();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", "1");
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + controller);
@@ -54,15 +56,16 @@ class RestoredSchemasIT {
     }
 
     @Test
+    @Expects("The schema registry object .* is missing")
     void aRestoreFindsTheSchemasThatTheMirrorLacks() throws Exception {
         Path oldMirror = directory.resolve("old-mirror");
-        try (SmallServer server = start("lost")) {
+        try (EmbeddedServer server = start("lost")) {
             register(server, "first");
         }
         copy(bucket.resolve("meta"), oldMirror);
         Path oldWal = directory.resolve("old-wal");
         copy(bucket.resolve("wal"), oldWal);
-        try (SmallServer server = start("lost")) {
+        try (EmbeddedServer server = start("lost")) {
             registerMore(server);
         }
         copy(oldMirror, bucket.resolve("meta"));
@@ -71,14 +74,14 @@ class RestoredSchemasIT {
         storage(0, "restore", "--config", config("restored"), "--assume-stopped");
         Path log = bucket.resolve(RegistryObjects.PREFIX);
         Path aside = Files.move(log, directory.resolve("aside"));
-        try (SmallServer server = start("restored")) {
+        try (EmbeddedServer server = start("restored")) {
             assertThat(send(server, 200, "GET", "/subjects", ""))
                     .as("the mirror alone")
                     .isEqualTo("[\"first\"]");
         }
         Files.move(aside, log);
 
-        try (SmallServer server = start("restored")) {
+        try (EmbeddedServer server = start("restored")) {
             requireEverySchema(server);
         }
     }
@@ -87,7 +90,7 @@ class RestoredSchemasIT {
     void aRebuildFindsEverySchemaAndFsckReportsLostObjects() throws Exception {
         settings.put("metadata.mirror", "off");
         Path aside = directory.resolve("aside");
-        try (SmallServer server = start("lost")) {
+        try (EmbeddedServer server = start("lost")) {
             register(server, "first");
             registerMore(server);
             storage(0, "fsck", "--http", server.http());
@@ -107,20 +110,20 @@ class RestoredSchemasIT {
 
         storage(0, "fsck", "--rebuild", "--config", config("rebuilt"));
 
-        try (SmallServer server = start("rebuilt")) {
+        try (EmbeddedServer server = start("rebuilt")) {
             requireEverySchema(server);
         }
     }
 
     /** Creates revisions 2 to 5, and deletes the highest ID permanently. */
-    private void registerMore(SmallServer server) throws Exception {
+    private void registerMore(EmbeddedServer server) throws Exception {
         assertThat(register(server, "second")).isEqualTo(2);
         assertThat(register(server, "deleted")).isEqualTo(3);
         send(server, 200, "DELETE", "/subjects/deleted", "");
         send(server, 200, "DELETE", "/subjects/deleted?permanent=true", "");
     }
 
-    private void requireEverySchema(SmallServer server) throws Exception {
+    private void requireEverySchema(EmbeddedServer server) throws Exception {
         assertThat(send(server, 200, "GET", "/schemas/ids/2", "")).contains("second");
         assertThat(send(server, 200, "GET", "/schemas/ids/1", "")).contains("first");
         assertThat(send(server, 200, "GET", "/subjects", "")).isEqualTo("[\"first\",\"second\"]");
@@ -128,7 +131,7 @@ class RestoredSchemasIT {
         assertThat(register(server, "new")).isEqualTo(4);
     }
 
-    private int register(SmallServer server, String name) throws Exception {
+    private int register(EmbeddedServer server, String name) throws Exception {
         String schema = "{\"type\":\"record\",\"name\":\"" + name + "\",\"fields\":[]}";
         String response = send(
                 server,
@@ -139,7 +142,7 @@ class RestoredSchemasIT {
         return JSON.readTree(response).path("id").asInt();
     }
 
-    private String send(SmallServer server, int status, String method, String path, String body) throws Exception {
+    private String send(EmbeddedServer server, int status, String method, String path, String body) throws Exception {
         HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(URI.create("http://" + server.http() + "/registry" + path))
                         .header("Content-Type", "application/json")
@@ -150,8 +153,8 @@ class RestoredSchemasIT {
         return response.body();
     }
 
-    private SmallServer start(String data) {
-        return SmallServer.start(directory.resolve(data), 0, WalDevices.ofThisMachine(), settings);
+    private EmbeddedServer start(String data) {
+        return EmbeddedServer.start(directory.resolve(data), settings);
     }
 
     private Path object(long revision) {

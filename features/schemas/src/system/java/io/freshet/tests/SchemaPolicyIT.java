@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.freshet.schemas.access.AllowedRegistries;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ class SchemaPolicyIT {
 
     private final AtomicInteger failures = new AtomicInteger(2);
     private HttpServer registry;
-    private SmallServer server;
+    private EmbeddedServer server;
 
     /** The registry has the schema "string" under two subjects, and initially does not respond. */
     @BeforeEach
@@ -71,7 +71,7 @@ class SchemaPolicyIT {
             exchange.close();
         });
         registry.start();
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of());
     }
 
     @AfterEach
@@ -146,8 +146,7 @@ class SchemaPolicyIT {
         before.createTopic("shown", 1, policy("none"));
         assertThat(produce("shown", value(ORDERS, 1))).containsExactly("offset 0");
         server.close();
-        server = SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of(AllowedRegistries.KEY, ""));
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of(AllowedRegistries.KEY, ""));
 
         Clients clients = new Clients(server.bootstrap());
         assertThatThrownBy(() -> clients.createTopic("other", 1, policy("id")))

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +42,7 @@ class BusyMachineTablesST {
     @Test
     @Timeout(300)
     void aTableAdvancesWhileAllCoresAreBusy(@TempDir Path directory) throws Exception {
-        http = "localhost:" + FreshetProcess.freePort();
+        http = "localhost:" + Ports.free();
         ExecutorService busy = Executors.newCachedThreadPool();
         try (FreshetProcess server = FreshetProcess.start(
                         directory.resolve("data"),

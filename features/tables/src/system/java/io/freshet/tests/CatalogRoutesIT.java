@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +58,7 @@ class CatalogRoutesIT {
 
     @Test
     void aUserWithoutAclsOnATableCannotRenameOrChangeIt() throws Exception {
-        try (SmallServer server = PasswordServer.start(directory.resolve("data"));
+        try (EmbeddedServer server = PasswordServer.start(directory.resolve("data"));
                 Admin admin = new Clients(PasswordServer.plainAddress(server)).admin()) {
             admin.createAcls(List.of(new AclBinding(
                             new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
@@ -86,7 +86,7 @@ class CatalogRoutesIT {
                 new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
-    private static void assertThatChoosingATableNameNeedsCreate(SmallServer server, Admin admin) throws Exception {
+    private static void assertThatChoosingATableNameNeedsCreate(EmbeddedServer server, Admin admin) throws Exception {
         admin.createAcls(List.of(
                         allow("alice", "alices", AclOperation.ALL),
                         allow("alice", "shop.metrics", AclOperation.CREATE)))
@@ -147,8 +147,7 @@ class CatalogRoutesIT {
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "allow.everyone.if.no.acl.found",
                 "true");
-        try (SmallServer server =
-                        SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings);
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             HttpVisitor anyone = HttpVisitor.as("", "", server.http());
             createTable(anyone);
@@ -170,10 +169,10 @@ class CatalogRoutesIT {
 
     @Test
     void aReadOnlyCatalogDoesNotChangeATableNamedMetrics() throws Exception {
-        try (SmallServer server = start("write")) {
+        try (EmbeddedServer server = start("write")) {
             createTable(HttpVisitor.as("", "", server.http()));
         }
-        try (SmallServer server = start("read")) {
+        try (EmbeddedServer server = start("read")) {
             HttpVisitor anyone = HttpVisitor.as("", "", server.http());
 
             assertThat(anyone.send("DELETE", TABLES + "/metrics", "").statusCode())
@@ -190,8 +189,7 @@ class CatalogRoutesIT {
         }
     }
 
-    private SmallServer start(String access) {
-        return SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.catalog.access", access));
+    private EmbeddedServer start(String access) {
+        return EmbeddedServer.start(directory.resolve("data"), Map.of("table.catalog.access", access));
     }
 }

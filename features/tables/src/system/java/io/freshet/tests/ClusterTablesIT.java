@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
@@ -16,6 +15,8 @@ import io.freshet.tables.engine.store.ClientFiles;
 import io.freshet.tables.engine.topic.ConsumerLog;
 import io.freshet.tables.engine.verify.TableReport;
 import io.freshet.tables.engine.verify.TableReport.PartitionReport;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -60,11 +61,11 @@ class ClusterTablesIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
 
     @BeforeEach
     void start() {
-        server = SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of());
     }
 
     @AfterEach
@@ -138,8 +139,7 @@ class ClusterTablesIT {
                         .containsPattern(
                                 "freshet_table_event_to_visible_seconds_bucket.topic=.orders.,le=.120.0.. [1-9]"));
         server.close();
-        server = SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of("table.writer.process", "false"));
         write("orders", 100, "again".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 600);
         assertThat(verifiedRows("topics.orders")).isEqualTo(600);

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.verify.TableReport;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,14 +32,15 @@ class ExternalCatalogsIT {
     @TempDir
     Path directory;
 
-    private SmallServer start(String name, Map<String, String> settings) {
-        return SmallServer.start(directory.resolve(name), 0, WalDevices.ofThisMachine(), settings);
+    private EmbeddedServer start(String name, Map<String, String> settings) {
+        return EmbeddedServer.start(directory.resolve(name), settings);
     }
 
     @Test
+    @Expects("Cannot open the table catalog .*Connection refused")
     void tablesAreThereAndCommandsFindThemThroughTheirBrokers() throws Exception {
-        String http = "127.0.0.1:" + FreshetProcess.freePort();
-        try (SmallServer server = start(
+        String http = "127.0.0.1:" + Ports.free();
+        try (EmbeddedServer server = start(
                 "own", Map.of("table.catalog.type", "rest", "table.catalog.uri", "http://" + http + "/iceberg"))) {
             new Clients(server.bootstrap())
                     .createTopic(
@@ -54,7 +57,7 @@ class ExternalCatalogsIT {
             assertThat(server.text("/api/tables"))
                     .contains("Cannot open the table catalog")
                     .contains(http);
-            try (SmallServer other = start("other", Map.of("http.listener", http))) {
+            try (EmbeddedServer other = start("other", Map.of("http.listener", http))) {
                 await().atMost(Duration.ofSeconds(90))
                         .untilAsserted(() -> assertThat(new ObjectMapper()
                                         .readTree(server.text("/api/tables"))

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +30,7 @@ class ManyTablesIT {
     @Test
     void idleTablesResumeForNewRecordsAndForTheEndOfATransaction() throws Exception {
         Map<String, String> settings = Map.of("table.writer.slots", "1", "table.writer.process", "false");
-        try (SmallServer server =
-                SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings)) {
             Clients clients = new Clients(server.bootstrap());
             for (String topic : TOPICS) {
                 clients.createTopic(
@@ -59,7 +58,7 @@ class ManyTablesIT {
         producer.flush();
     }
 
-    private static void awaitRows(SmallServer server, int rows) {
+    private static void awaitRows(EmbeddedServer server, int rows) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> {

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
@@ -17,6 +16,7 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rehearsal.OtherEngine;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,9 +70,8 @@ class PyIcebergST {
     @TempDir
     Path directory;
 
-    private SmallServer startServer() throws Exception {
-        return SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+    private EmbeddedServer startServer() throws Exception {
+        return EmbeddedServer.start(directory.resolve("data"), Map.of("table.writer.process", "false"));
     }
 
     /** Format 2 has position deletes, and format 3 deletion vectors. */
@@ -81,7 +80,7 @@ class PyIcebergST {
         assumeTrue(
                 Files.isExecutable(PYTHON),
                 "PyIceberg is not installed: run tests/clients/install-python.sh pyiceberg");
-        try (SmallServer server = startServer();
+        try (EmbeddedServer server = startServer();
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             for (String version : List.of("2", "3")) {
                 Topic topic = new Topic(
@@ -111,7 +110,7 @@ class PyIcebergST {
     void readsEachKindOfTable() throws Exception {
         ForeignClients.run(ForeignClients.SCRIPTS.resolve("install-python.sh").toString(), "pyiceberg");
         HttpServer registry = registry();
-        try (SmallServer server = startServer();
+        try (EmbeddedServer server = startServer();
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             Topic plain = new Topic(server, producer, "plain", "string", Map.of());
             plain.publish("k", "first");
@@ -158,7 +157,7 @@ class PyIcebergST {
         }
     }
 
-    private static Map<String, JsonNode> read(SmallServer server, String... tables) throws Exception {
+    private static Map<String, JsonNode> read(EmbeddedServer server, String... tables) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 PYTHON.toString(),
                 ForeignClients.SCRIPTS.resolve("read_iceberg.py").toString(),
@@ -182,12 +181,12 @@ class PyIcebergST {
 
     /** A topic whose table gets a commit for each published record. */
     private static final class Topic {
-        private final SmallServer server;
+        private final EmbeddedServer server;
         private final KafkaProducer<byte[], byte[]> producer;
         private final String name;
 
         Topic(
-                SmallServer server,
+                EmbeddedServer server,
                 KafkaProducer<byte[], byte[]> producer,
                 String name,
                 String format,

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.storage.StorageCommand;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.api.TopicTable;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.rows.ColumnFormat;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -44,17 +44,17 @@ class RebuiltTablesIT {
     @TempDir
     Path directory;
 
-    private SmallServer start(Path data) {
+    private EmbeddedServer start(Path data) {
         Map<String, String> settings = new HashMap<>();
         settings.put("storage.uri", directory.resolve("bucket").toUri().toString());
         settings.put("wal.lanes", "s3");
         settings.put("wal.lane", "s3");
         settings.put("metadata.mirror", "off");
         settings.put("table.writer.process", "false"); // saves the start of two JVMs
-        return SmallServer.start(data, 0, WalDevices.ofThisMachine(), settings);
+        return EmbeddedServer.start(data, settings);
     }
 
-    private static void produce(SmallServer server, int records) throws Exception {
+    private static void produce(EmbeddedServer server, int records) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             for (int i = 0; i < records; i++) {
                 byte[] value = ("record " + i).getBytes(StandardCharsets.UTF_8);
@@ -63,7 +63,7 @@ class RebuiltTablesIT {
         }
     }
 
-    private static void awaitRows(SmallServer server, int rows) {
+    private static void awaitRows(EmbeddedServer server, int rows) {
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             JsonNode states = new ObjectMapper().readTree(server.text("/api/tables"));
             assertThat(states.path(0).path("rows").asInt())
@@ -81,7 +81,7 @@ class RebuiltTablesIT {
     }
 
     /** The table has no snapshot, so only its properties record the topic. */
-    private static Uuid createTopicWithAnEmptyTable(SmallServer server) throws Exception {
+    private static Uuid createTopicWithAnEmptyTable(EmbeddedServer server) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("empty", 1, Map.of());
         try (Admin admin = clients.admin();
@@ -98,7 +98,7 @@ class RebuiltTablesIT {
     @Test
     void tablesAndTheirNamesComeBackAndPublishingGoesOn() throws Exception {
         Uuid emptyId;
-        try (SmallServer server = start(directory.resolve("data"))) {
+        try (EmbeddedServer server = start(directory.resolve("data"))) {
             new Clients(server.bootstrap()).createTopic(TOPIC, 1, TABLE);
             produce(server, 5);
             awaitRows(server, 5);
@@ -123,7 +123,7 @@ class RebuiltTablesIT {
                         map.toString());
         assertThat(code).as(output.toString()).isZero();
         assertThat(output.toString()).contains("topics.orders: table, file://");
-        try (SmallServer server = start(rebuilt)) {
+        try (EmbeddedServer server = start(rebuilt)) {
             assertThat(server.text("/iceberg/v1/namespaces/topics/tables")).contains("\"orders\"");
             try (Admin admin = new Clients(server.bootstrap()).admin()) {
                 assertThat(id(admin, "empty")).isEqualTo(emptyId);

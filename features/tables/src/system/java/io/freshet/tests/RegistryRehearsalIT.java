@@ -4,8 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.cli.rehearse.RehearseCommand;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
@@ -39,8 +39,8 @@ class RegistryRehearsalIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theCopyIsDecodedWithTheRegistryOfTheTopic(boolean isExternal) throws Exception {
-        try (SmallServer server = SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"))) {
+        try (EmbeddedServer server =
+                EmbeddedServer.start(directory.resolve("data"), Map.of("table.writer.process", "false"))) {
             String registry = "http://" + server.http() + "/registry";
             int id = register(registry);
             Map<String, String> settings = new HashMap<>(Map.of(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.cli.rehearse.RehearseCommand;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +29,8 @@ class RehearsalIT {
 
     @Test
     void allHoldsAndNothingIsLeftBehind() throws Exception {
-        try (SmallServer server = SmallServer.start(
-                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"))) {
+        try (EmbeddedServer server =
+                EmbeddedServer.start(directory.resolve("data"), Map.of("table.writer.process", "false"))) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("orders", 2, Map.of("table.value.format", "json"));
             try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {

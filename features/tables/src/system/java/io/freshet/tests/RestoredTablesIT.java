@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +36,7 @@ class RestoredTablesIT {
         fixture.settings.put("table.writer.process", "false");
     }
 
-    private void awaitMirrored(SmallServer server) throws Exception {
+    private void awaitMirrored(EmbeddedServer server) throws Exception {
         try (Admin admin = new Clients(server.bootstrap()).admin()) {
             admin.createTopics(List.of(new NewTopic("marker-" + Uuid.randomUuid(), 1, (short) 1)))
                     .all()
@@ -43,7 +46,7 @@ class RestoredTablesIT {
 
     @Test
     void tablesThatWereAheadOfTheirTopicsContinueWithoutTheOriginalStore() throws Exception {
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             TableServer tables = new TableServer(server);
             tables.createTopic("events");
             tables.createTopic("users", "table.mode=upsert");
@@ -58,7 +61,7 @@ class RestoredTablesIT {
             }
         }
         fixture.settings.put("storage.upload.interval.ms", "600000");
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             TableServer tables = new TableServer(server);
             tables.produce("events", "lost=1", "lost=?");
             tables.produce("users", "b=2", "lost=1");
@@ -73,7 +76,7 @@ class RestoredTablesIT {
                 .contains("topics.events", "topics.users", "ahead of the topic")
                 .doesNotContain("is paused");
 
-        try (SmallServer server = fixture.start("restored")) {
+        try (EmbeddedServer server = fixture.start("restored")) {
             TableServer tables = new TableServer(server);
             tables.awaitRows("topics.events", "a=1");
             tables.awaitRows("topics.users", "a=2", "b=1");
@@ -98,7 +101,7 @@ class RestoredTablesIT {
                 Files.isExecutable(python),
                 "PyIceberg is not installed: run tests/clients/install-python.sh pyiceberg");
         String freshet = FreshetProcess.distribution().resolve("bin/freshet").toString();
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             TableServer tables = new TableServer(server);
             for (String version : List.of("2", "3")) {
@@ -148,7 +151,7 @@ class RestoredTablesIT {
     @Test
     @LongRun
     void aTableThatCannotBeCopiedFailsTheRoundButNotTheBackupOfTheTopics() throws Exception {
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             TableServer tables = new TableServer(server);
             for (String topic : List.of("intact", "damaged")) {
                 tables.createTopic(topic);
@@ -163,7 +166,7 @@ class RestoredTablesIT {
         fixture.backup().success();
         Map<String, Long> stored = fixture.files("backup");
 
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             TableServer tables = new TableServer(server);
             tables.produce("damaged", "b=2");
             tables.awaitRows("topics.damaged", "a=1", "b=2");
@@ -184,7 +187,7 @@ class RestoredTablesIT {
     @LongRun
     void aWarehouseWithoutTablesIsKnownToTheBackup() throws Exception {
         fixture.settings.put("table.warehouse.uri", fixture.uri("lake"));
-        try (SmallServer server = fixture.start("original")) {
+        try (EmbeddedServer server = fixture.start("original")) {
             awaitMirrored(server);
         }
         fixture.backup().success();
@@ -193,9 +196,10 @@ class RestoredTablesIT {
     }
 
     @Test
+    @Expects("This cluster was restored from a backup")
     void theOriginalWarehouseIsNeverUsed() throws Exception {
         fixture.settings.put("table.warehouse.uri", fixture.uri("lake"));
-        try (SmallServer server = fixture.start("original");
+        try (EmbeddedServer server = fixture.start("original");
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             TableServer tables = new TableServer(server);
             tables.createTopic("events");
@@ -213,14 +217,14 @@ class RestoredTablesIT {
                         "topic events is paused",
                         "Change or remove table.warehouse.uri");
 
-        try (SmallServer server = fixture.start("restored")) {
+        try (EmbeddedServer server = fixture.start("restored")) {
             TableServer tables = new TableServer(server);
             tables.run("resume --topic events");
             tables.produce("events", "b=2");
             tables.awaitStatus("refers to a store or catalog of the original cluster");
         }
         fixture.settings.remove("table.warehouse.uri");
-        try (SmallServer server = fixture.start("restored")) {
+        try (EmbeddedServer server = fixture.start("restored")) {
             new TableServer(server).awaitRows("topics.events", "a=1", "b=2");
         }
         assertThat(fixture.files("lake")).isEqualTo(lake);

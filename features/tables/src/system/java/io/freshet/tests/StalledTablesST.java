@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -41,7 +43,7 @@ class StalledTablesST {
     @Test
     @Timeout(900)
     void theStatusShowsTheReasonAndOtherTablesContinue() throws Exception {
-        http = "localhost:" + FreshetProcess.freePort();
+        http = "localhost:" + Ports.free();
         try (FreshetProcess server = FreshetProcess.start(
                 directory.resolve("data"),
                 Map.of("KAFKA_HEAP_OPTS", "-Xmx256m -XX:MaxDirectMemorySize=256m"),
@@ -49,11 +51,11 @@ class StalledTablesST {
             clients = new Clients(server.bootstrap());
             createTable("healthy", Map.of());
             aRegistryRejectsTheBroker();
-            assertThat(Files.readAllLines(server.errors()))
+            assertThat(Files.readAllLines(server.logFile()))
                     .filteredOn(line -> line.contains("WARN") && line.contains("schema registry"))
                     .hasSize(1);
             aRecordExhaustsTheHeap();
-            assertThat(Files.readString(server.errors())).contains("ran out of memory");
+            assertThat(Files.readString(server.logFile())).contains("ran out of memory");
             theWriterIsSuspended(server);
         }
     }

@@ -4,8 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.cli.TableCommand;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -33,15 +33,12 @@ class TableCommandsIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
 
     /** Only the commands for key indexes call the writer, so the other tests save the start of its process. */
     private void startServer(boolean hasWriterProcess) throws Exception {
-        server = SmallServer.start(
-                directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
-                Map.of("table.writer.process", Boolean.toString(hasWriterProcess)));
+        server = EmbeddedServer.start(
+                directory.resolve("data"), Map.of("table.writer.process", Boolean.toString(hasWriterProcess)));
     }
 
     private void start(boolean hasWriterProcess) throws Exception {

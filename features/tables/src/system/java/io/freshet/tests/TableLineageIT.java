@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.openlineage.client.OpenLineage.RunEvent;
 import io.openlineage.client.OpenLineageClientUtils;
 import java.io.IOException;
@@ -78,11 +78,9 @@ class TableLineageIT {
         exchange.close();
     }
 
-    private SmallServer startBroker(HttpsServer receiver, Path truststore) {
-        return SmallServer.start(
+    private EmbeddedServer startBroker(HttpsServer receiver, Path truststore) {
+        return EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of(
                         "table.lineage.url",
                                 "https://127.0.0.1:" + receiver.getAddress().getPort() + "/lineage",
@@ -134,7 +132,7 @@ class TableLineageIT {
         HttpsServer receiver = startReceiver(keystore);
         try {
             long closingNanos;
-            try (SmallServer server = startBroker(receiver, keystore)) {
+            try (EmbeddedServer server = startBroker(receiver, keystore)) {
                 publish(server);
                 closingNanos = System.nanoTime();
             }
@@ -148,7 +146,7 @@ class TableLineageIT {
         assertThat(consumed).noneMatch(event -> event.contains(SECRET));
     }
 
-    private void publish(SmallServer server) throws Exception {
+    private void publish(EmbeddedServer server) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("lineage", 1, Map.of());
         clients.createTopic(

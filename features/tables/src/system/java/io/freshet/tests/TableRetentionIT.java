@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ class TableRetentionIT {
 
     @Test
     void theFirstRetentionCheckAfterARestartKeepsUnpublishedRecords() throws Exception {
-        try (SmallServer server = start(Map.of("log.initial.task.delay.ms", "300000"))) {
+        try (EmbeddedServer server = start(Map.of("log.initial.task.delay.ms", "300000"))) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic(
                     "paused", 1, Map.of("retention.ms", "1", "table.enable", "true", "table.pause", "a test"));
@@ -42,7 +42,7 @@ class TableRetentionIT {
             }
         }
 
-        try (SmallServer server = start(RETENTION_AT_STARTUP);
+        try (EmbeddedServer server = start(RETENTION_AT_STARTUP);
                 Admin admin = new Clients(server.bootstrap()).admin()) {
             await().atMost(Duration.ofSeconds(60)).until(() -> logStartOffset(admin, "plain") == 1);
 
@@ -50,8 +50,8 @@ class TableRetentionIT {
         }
     }
 
-    private SmallServer start(Map<String, String> settings) {
-        return SmallServer.start(directory.resolve("data"), 0, WalDevices.ofThisMachine(), settings);
+    private EmbeddedServer start(Map<String, String> settings) {
+        return EmbeddedServer.start(directory.resolve("data"), settings);
     }
 
     private static long logStartOffset(Admin admin, String topic) throws Exception {

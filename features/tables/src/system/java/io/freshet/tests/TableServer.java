@@ -8,6 +8,7 @@ import io.freshet.tables.cli.TableCommand;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import picocli.CommandLine;
 
 /** What tests do with the tables of one server. */
-record TableServer(SmallServer server) {
+record TableServer(EmbeddedServer server) {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** @param settings further configurations, as NAME=VALUE */

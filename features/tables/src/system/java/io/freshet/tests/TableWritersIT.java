@@ -12,6 +12,7 @@ import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.verify.TableReport;
 import io.freshet.tables.engine.verify.TableReport.PartitionReport;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,7 +48,7 @@ class TableWritersIT {
 
     @Test
     void eachLeaderWritesItsPartitionAndTheTableOutlivesAWriter() throws Exception {
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(
+        try (EmbeddedCluster cluster = new EmbeddedCluster(
                         directory,
                         3,
                         Map.of("http.listener", "127.0.0.1:0", "balance.enabled", "false"),
@@ -95,7 +96,7 @@ class TableWritersIT {
         });
     }
 
-    private void awaitVerified(BrokersInOneProcess cluster, String url) {
+    private void awaitVerified(EmbeddedCluster cluster, String url) {
         await().atMost(TIMEOUT).until(() -> summary(url).path("rows").asInt() == produced);
         TableReport report = Tables.verify(
                 CatalogAddress.of(URI.create(url).getAuthority()),

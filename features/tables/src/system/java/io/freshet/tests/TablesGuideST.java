@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -43,8 +46,8 @@ class TablesGuideST {
 
     @Test
     void theExamplesPrintWhatThePageShows() throws Exception {
-        int port = FreshetProcess.freePort();
-        int httpPort = FreshetProcess.freePort();
+        int port = Ports.free();
+        int httpPort = Ports.free();
         http = "localhost:" + httpPort;
         bootstrap = "localhost:" + port;
         page = guide("tables");

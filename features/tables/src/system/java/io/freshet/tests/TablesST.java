@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.server.wal.WalDevices;
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.TableRange;
 import io.freshet.tables.engine.Tables;
@@ -15,6 +14,7 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.topic.ConsumerLog;
 import io.freshet.tables.engine.topic.TopicLog;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -47,16 +47,14 @@ class TablesST {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private KafkaProducer<byte[], byte[]> producer;
     private int committed;
 
     @BeforeEach
     void start() throws Exception {
-        server = SmallServer.start(
+        server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("orders", PARTITIONS, Map.of());

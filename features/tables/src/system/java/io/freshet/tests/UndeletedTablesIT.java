@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.cli.topic.TopicCommand;
-import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +25,14 @@ class UndeletedTablesIT {
     @TempDir
     Path directory;
 
-    private SmallServer server;
+    private EmbeddedServer server;
     private TableServer tables;
     private Admin admin;
 
     @BeforeEach
     void start() {
-        server = SmallServer.start(
+        server = EmbeddedServer.start(
                 directory.resolve("data"),
-                0,
-                WalDevices.ofThisMachine(),
                 Map.of(
                         "table.writer.process", "false",
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

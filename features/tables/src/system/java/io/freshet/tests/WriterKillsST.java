@@ -11,6 +11,8 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.verify.TableReport;
 import io.freshet.tables.engine.verify.TableReport.PartitionReport;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -50,7 +52,7 @@ class WriterKillsST {
 
     @Test
     void eachRecordIsThereOnceAndNoFileIsLeftOver() throws Exception {
-        http = "localhost:" + FreshetProcess.freePort();
+        http = "localhost:" + Ports.free();
         try (FreshetProcess server = start(1_000)) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic(
@@ -105,7 +107,7 @@ class WriterKillsST {
         }
         boolean killsBroker = life % 3 == 1;
         if (killsBroker) {
-            server.kill9();
+            server.kill();
             server.start();
         } else {
             writer.destroyForcibly();

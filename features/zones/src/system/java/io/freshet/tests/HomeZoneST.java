@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalZones;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,7 +31,7 @@ class HomeZoneST {
     @Test
     void tableWritersReadInTheirZoneAndPartitionsMoveToTheirProducer(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of("http.listener", "127.0.0.1:0", "table.writer.process", "false");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 2, settings, LocalZones.parse("a,b"));
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 2, settings, LocalZones.parse("a,b"));
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "client.id", "freshet_az=b"),
                         new StringSerializer(),
@@ -55,7 +56,7 @@ class HomeZoneST {
         }
     }
 
-    private static double fetchedBytes(BrokersInOneProcess cluster, String metric) throws IOException {
+    private static double fetchedBytes(EmbeddedCluster cluster, String metric) throws IOException {
         return (get(cluster, 1, "/metrics") + get(cluster, 2, "/metrics"))
                 .lines()
                 .filter(line -> line.startsWith(metric + "{") && line.contains("kind=\"fetch\""))
@@ -63,7 +64,7 @@ class HomeZoneST {
                 .sum();
     }
 
-    private static String get(BrokersInOneProcess cluster, int broker, String path) throws IOException {
+    private static String get(EmbeddedCluster cluster, int broker, String path) throws IOException {
         try (InputStream body = URI.create(
                         "http://" + cluster.server(broker).httpAddress().orElseThrow() + path)
                 .toURL()

@@ -3,6 +3,8 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.nemesis.CheckerMain;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalZones;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,7 +50,7 @@ class ZoneReadersIT {
         private final Map<String, List<String>> keysByTopic =
                 Map.of("s3", new ArrayList<>(), "block", new ArrayList<>());
 
-        Reader(BrokersInOneProcess cluster, String setting, String value) {
+        Reader(EmbeddedCluster cluster, String setting, String value) {
             consumer = new KafkaConsumer<>(
                     Map.of(
                             "bootstrap.servers",
@@ -90,7 +91,7 @@ class ZoneReadersIT {
                 "1",
                 "http.listener",
                 "127.0.0.1:0");
-        try (BrokersInOneProcess cluster = new BrokersInOneProcess(directory, 3, settings, LocalZones.parse("a,b,c"));
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 3, settings, LocalZones.parse("a,b,c"));
                 KafkaProducer<String, String> producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "writer"),
                         new StringSerializer(),
@@ -107,7 +108,7 @@ class ZoneReadersIT {
         }
     }
 
-    private static void createTopics(BrokersInOneProcess cluster) throws Exception {
+    private static void createTopics(EmbeddedCluster cluster) throws Exception {
         List<NewTopic> topics = BOTH.stream()
                 .map(partition -> new NewTopic(partition.topic(), Map.of(0, List.of(1)))
                         .configs(Map.of("wal.lane", partition.topic())))
@@ -115,7 +116,7 @@ class ZoneReadersIT {
         cluster.admin.createTopics(topics).all().get(30, TimeUnit.SECONDS);
     }
 
-    private void readTail(BrokersInOneProcess cluster, KafkaProducer<String, String> producer) throws Exception {
+    private void readTail(EmbeddedCluster cluster, KafkaProducer<String, String> producer) throws Exception {
         write(producer);
         readers.add(new Reader(cluster, "client.id", "first,freshet_az=b"));
         readers.add(new Reader(cluster, "client.id", "second,freshet_az=b"));
@@ -137,7 +138,7 @@ class ZoneReadersIT {
     }
 
     /** The move uploads the records, so a new consumer reads segments. */
-    private void readAcrossAMove(BrokersInOneProcess cluster, KafkaProducer<String, String> producer) throws Exception {
+    private void readAcrossAMove(EmbeddedCluster cluster, KafkaProducer<String, String> producer) throws Exception {
         producer.beginTransaction();
         send(producer);
         for (TopicPartition partition : BOTH) {
@@ -159,7 +160,7 @@ class ZoneReadersIT {
                 .isZero();
     }
 
-    private void readDeletedRecords(BrokersInOneProcess cluster) throws Exception {
+    private void readDeletedRecords(EmbeddedCluster cluster) throws Exception {
         cluster.admin
                 .deleteRecords(Map.of(S3, RecordsToDelete.beforeOffset(3)))
                 .all()
@@ -204,7 +205,7 @@ class ZoneReadersIT {
                 });
     }
 
-    private double metric(BrokersInOneProcess cluster, int brokerId, String name, String... labels) throws Exception {
+    private double metric(EmbeddedCluster cluster, int brokerId, String name, String... labels) throws Exception {
         URI uri = URI.create(cluster.server(brokerId).httpUrl().orElseThrow()).resolve("/metrics");
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofLines())
                 .body()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalZones;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.nemesis.ZoneCounters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class ZoneRelaysIT {
                 "http.listener", "127.0.0.1:0",
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "1");
-        try (var cluster = new BrokersInOneProcess(directory, 3, settings, LocalZones.parse("a,b,c"))) {
+        try (var cluster = new EmbeddedCluster(directory, 3, settings, LocalZones.parse("a,b,c"))) {
             var replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
             cluster.admin
                     .createTopics(List.of(new NewTopic(TOPIC, replicas)))
@@ -105,7 +106,7 @@ class ZoneRelaysIT {
     }
 
     private static KafkaProducer<String, String> producer(
-            BrokersInOneProcess cluster, String zone, Map<String, String> own) {
+            EmbeddedCluster cluster, String zone, Map<String, String> own) {
         Map<String, Object> settings = new HashMap<>(own);
         settings.put("bootstrap.servers", cluster.bootstrap());
         settings.put("client.id", "freshet_az=" + zone);
@@ -139,7 +140,7 @@ class ZoneRelaysIT {
         }
     }
 
-    private void assertAllWasAppended(BrokersInOneProcess cluster) {
+    private void assertAllWasAppended(EmbeddedCluster cluster) {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", cluster.bootstrap(), "isolation.level", "read_committed", "fetch.max.wait.ms", 50);
         Map<String, List<Integer>> read = new HashMap<>();
@@ -158,7 +159,7 @@ class ZoneRelaysIT {
         }
     }
 
-    private static void setRouting(BrokersInOneProcess cluster, String value) throws Exception {
+    private static void setRouting(EmbeddedCluster cluster, String value) throws Exception {
         var change = new AlterConfigOp(new ConfigEntry("zone.routing", value), AlterConfigOp.OpType.SET);
         cluster.admin
                 .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))
@@ -166,7 +167,7 @@ class ZoneRelaysIT {
                 .get();
     }
 
-    private static long sum(BrokersInOneProcess cluster, String kind) throws IOException {
+    private static long sum(EmbeddedCluster cluster, String kind) throws IOException {
         long bytes = 0;
         for (int id = 1; id <= 3; id++) {
             bytes += ZoneCounters.of(cluster.server(id).httpAddress().orElseThrow())

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalZones;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ class ZoneRoutingIT {
     private static final Map<String, Object> IN_B = Map.of("client.id", "app,freshet_az=b");
 
     @SuppressWarnings("NullAway.Init")
-    private BrokersInOneProcess cluster;
+    private EmbeddedCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path directory) {
@@ -94,7 +95,7 @@ class ZoneRoutingIT {
         settings.put("zone.routing", "on");
         settings.put("zone.relay.linger.ms", "5");
         settings.put("zone.listeners", "AZ_C:c");
-        cluster = new BrokersInOneProcess(
+        cluster = new EmbeddedCluster(
                 directory,
                 3,
                 settings,

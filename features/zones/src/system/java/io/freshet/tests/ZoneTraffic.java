@@ -4,9 +4,11 @@ package io.freshet.tests;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.cluster.ClusterPlan;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.AdminFaults;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.ZoneCounters;
 import io.freshet.tests.nemesis.ZoneNetwork;
@@ -74,9 +76,12 @@ public final class ZoneTraffic {
                     "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,ZONE_B:PLAINTEXT",
                     "zone.listeners", "ZONE_B:b",
                     "zone.networks", ZoneNetwork.address(3) + "/32:c");
-            Cluster.Plan plan = new Cluster.Plan(
-                    Path.of(arguments[0]), directory.resolve("cluster"), ZoneNetwork.ZONES, settings, s3.credentials());
-            Cluster cluster = Cluster.start(plan.in(network), ZoneTraffic::settingsOf);
+            ClusterPlan plan = Cluster.of(directory.resolve("cluster"), ZoneNetwork.ZONES)
+                    .distribution(Path.of(arguments[0]))
+                    .settings(settings)
+                    .environment(s3.credentials());
+            Cluster cluster =
+                    plan.in(network).nodeSettings(ZoneTraffic::settingsOf).start();
             new ZoneTraffic(network, cluster, Integer.parseInt(arguments[2])).run(directory);
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
@@ -124,7 +129,7 @@ public final class ZoneTraffic {
         assertAbout("block: the tail crosses once per zone", block.kernel, block.remoteTails, 3);
         softly.assertThat(block.remoteTails).as("block: consumers share tails").isLessThan(block.remoteReads * 9 / 10);
 
-        softly.assertThat(cluster.errorLines()).isEmpty();
+        softly.assertThat(Incidents.takeExcept()).isEmpty();
         softly.assertAll();
     }
 

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.Namespaces;
 import java.nio.file.Path;

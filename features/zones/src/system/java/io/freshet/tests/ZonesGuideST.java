@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.command.local.LocalCluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;

@@ -4,21 +4,14 @@ package io.freshet.protocol.net;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.protocol.BufferLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class ClientHelloTest {
-    /** For the tests that follow in this process: it must come before the first buffer. */
-    @BeforeAll
-    static void recordLeaks() {
-        BufferLeaks.install();
-    }
 
     private static ByteBuf helloOf(String... protocols) throws Exception {
         SSLEngine client = SSLContext.getDefault().createSSLEngine();

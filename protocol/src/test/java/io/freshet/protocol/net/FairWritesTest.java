@@ -3,7 +3,6 @@ package io.freshet.protocol.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.protocol.BufferLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -21,10 +20,6 @@ import org.junit.jupiter.api.Test;
 class FairWritesTest {
     private static final int HIGH_WATER = 1 << 20;
 
-    static {
-        BufferLeaks.install();
-    }
-
     private final EmbeddedChannel channel = new EmbeddedChannel(new FairWrites(HIGH_WATER));
 
     private static ByteBuf bytes(int size, int seed) {
@@ -36,7 +31,6 @@ class FairWritesTest {
     @AfterEach
     void close() {
         channel.finishAndReleaseAll();
-        BufferLeaks.assertNone();
     }
 
     private byte[] sent() {

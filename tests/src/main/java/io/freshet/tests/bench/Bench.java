@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -70,7 +74,7 @@ public final class Bench {
                 Path.of(arguments[1]),
                 work,
                 TlsAccess.create(work),
-                ServerProcess.freePort(),
+                Ports.free(),
                 arguments[8].isEmpty() ? List.of() : List.of(arguments[8].split(",", -1)));
         Bench bench = new Bench(
                 launcher,
@@ -280,35 +284,25 @@ public final class Bench {
         }
 
         private ServerProcess startFreshet() throws IOException, InterruptedException {
-            int port = ServerProcess.freePort();
-            List<String> command = new ArrayList<>(List.of(
-                    freshetHome.resolve("bin/freshet").toString(),
-                    "up",
-                    "--data",
-                    work.resolve("freshet").toString(),
-                    "--http-port",
-                    "0"));
+            int port = Ports.free();
+            List<String> command = new ArrayList<>();
             Map<String, String> settings = new LinkedHashMap<>(tls.server());
-            settings.put("listeners", listeners(port, 0));
+            settings.put(
+                    "listeners",
+                    "PLAINTEXT://127.0.0.1:" + port + ",SSL://127.0.0.1:" + tlsPort + ",CONTROLLER://127.0.0.1:0");
             settings.put("listener.security.protocol.map", PROTOCOLS);
             settings.put("undo.retention.ms", "0"); // each round deletes its topics to free the disk
             settings.forEach((key, value) -> command.addAll(List.of("--override", key + "=" + value)));
             overrides.forEach(each -> command.addAll(List.of("--override", each)));
-            return ServerProcess.start("freshet", command, Map.of(), work.resolve("freshet.log"), port);
-        }
-
-        private String listeners(int port, int controllerPort) {
-            return "PLAINTEXT://127.0.0.1:" + port + ",SSL://127.0.0.1:" + tlsPort + ",CONTROLLER://127.0.0.1:"
-                    + controllerPort;
+            return FreshetProcess.forBenchmark(freshetHome, work.resolve("freshet"), port, 0, Map.of(), command);
         }
 
         private ServerProcess startKafka() throws IOException, InterruptedException {
-            int port = ServerProcess.freePort();
-            int controllerPort = ServerProcess.freePort();
+
             Map<String, String> settings = new LinkedHashMap<>(tls.server());
-            settings.put("listeners", listeners(port, controllerPort));
+            settings.put("listeners", "SSL://127.0.0.1:" + tlsPort);
             settings.put("listener.security.protocol.map", PROTOCOLS);
-            return new KafkaServer(kafkaLib, "2g").start(work, port, controllerPort, settings);
+            return KafkaProcess.start(KafkaProcess.Setup.forBenchmark(kafkaLib, "2g"), work.resolve("kafka"), settings);
         }
 
         void clean(String kind) throws IOException {

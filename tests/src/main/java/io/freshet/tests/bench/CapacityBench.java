@@ -2,6 +2,10 @@
 package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.LoadGenerator.Transfer;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.kit.store.StoreLatency;
 import java.io.IOException;
@@ -84,8 +88,8 @@ public final class CapacityBench {
                 "log.initial.task.delay.ms", "0",
                 "log.retention.check.interval.ms", "2000",
                 "log.segment.delete.delay.ms", "1000");
-        try (ServerProcess broker = new KafkaServer(Path.of(setting("KAFKA_LIB")), "1g")
-                .start(directory, ServerProcess.freePort(), ServerProcess.freePort(), settings)) {
+        try (ServerProcess broker = KafkaProcess.start(
+                KafkaProcess.Setup.forBenchmark(Path.of(setting("KAFKA_LIB")), "1g"), directory, settings)) {
             runLoads("kafka", broker, () -> 0.0);
         }
     }
@@ -116,9 +120,9 @@ public final class CapacityBench {
         environment.put("FRESHET_CLASS_ARCHIVE", "off");
         environment.put("LOG_DIR", directory.toString());
         Path home = Path.of(setting(server.equals("baseline") ? "BASELINE" : "DIST"));
-        int httpPort = ServerProcess.freePort();
+        int httpPort = Ports.free();
         try (ServerProcess broker =
-                ServerProcess.up(home, directory, ServerProcess.freePort(), httpPort, environment, options)) {
+                FreshetProcess.forBenchmark(home, directory, Ports.free(), httpPort, environment, options)) {
             runLoads(
                     server,
                     broker,

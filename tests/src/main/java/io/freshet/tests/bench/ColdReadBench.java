@@ -2,6 +2,9 @@
 package io.freshet.tests.bench;
 
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.store.Requests;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.kit.store.StoreLatency;
@@ -139,7 +142,7 @@ public final class ColdReadBench {
                     "; %.1f MiB per fetch; reader %.2f CPU s/GiB; broker peak RSS %.0f MiB, block cache reserved %.0f MiB%n",
                     options.bytes / MIB / connection.fetchCount(),
                     (readerCpuSeconds() - readerCpu) / (options.bytes / GIB),
-                    server.peakResidentBytes() / MIB,
+                    peakResidentBytes(server) / MIB,
                     ServerMetrics.of(httpPort).sum("freshet_blockcache_reserved_bytes") / MIB);
             return figure;
         }
@@ -188,13 +191,20 @@ public final class ColdReadBench {
     }
 
     private ServerProcess startServer() throws IOException, InterruptedException {
-        httpPort = ServerProcess.freePort();
-        return ServerProcess.up(
+        httpPort = Ports.free();
+        return FreshetProcess.forBenchmark(
                 options.home,
                 options.work,
-                ServerProcess.freePort(),
+                Ports.free(),
                 httpPort,
                 Store.CREDENTIALS,
                 List.of("--bucket", store.uri(), "--override=storage.compaction.enable=false"));
+    }
+
+    private static long peakResidentBytes(ServerProcess server) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + server.pid() + "/status")).stream()
+                .filter(line -> line.startsWith("VmHWM:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                .sum();
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,14 +51,14 @@ public final class FirstLookBench {
         int topics = Integer.parseInt(a[2]);
         int rounds = Integer.parseInt(a[4]);
         Files.createDirectories(work);
-        int port = ServerProcess.freePort();
-        int httpPort = ServerProcess.freePort();
-        try (ServerProcess server = ServerProcess.up(home, work, port, httpPort)) {
+        int port = Ports.free();
+        int httpPort = Ports.free();
+        try (ServerProcess server = FreshetProcess.forBenchmark(home, work, port, httpPort, Map.of(), List.of())) {
             fill(server.bootstrap(), topics, Integer.parseInt(a[3]));
         }
         System.out.println("ms from a request to its whole answer, after a start:");
         for (int round = 0; round < rounds; round++) {
-            try (ServerProcess server = ServerProcess.up(home, work, port, httpPort)) {
+            try (ServerProcess server = FreshetProcess.forBenchmark(home, work, port, httpPort, Map.of(), List.of())) {
                 System.out.printf(Locale.ROOT, "round %d, process %d%n", round + 1, server.pid());
                 for (String page : PAGES) {
                     System.out.printf(Locale.ROOT, "%8.1f  %s%n", millis(httpPort, page), page);
@@ -64,7 +67,8 @@ public final class FirstLookBench {
             if (a.length > 5) {
                 List<String> command = new ArrayList<>(List.of(a).subList(5, a.length));
                 command.add("http://localhost:" + httpPort);
-                try (ServerProcess server = ServerProcess.up(home, work, port, httpPort)) {
+                try (ServerProcess server =
+                        FreshetProcess.forBenchmark(home, work, port, httpPort, Map.of(), List.of())) {
                     System.out.printf(Locale.ROOT, "in a browser, process %d%n", server.pid());
                     new ProcessBuilder(command).inheritIO().start().waitFor(2, TimeUnit.MINUTES);
                 }

@@ -3,6 +3,10 @@ package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Transfer;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,15 +35,15 @@ final class HeadlineServer implements AutoCloseable {
     /** @param home the distribution */
     static HeadlineServer start(Column column, Path home, Path kafkaLibraries, Path directory)
             throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
-        int secondPort = ServerProcess.freePort();
+        int port = Ports.free();
+        int secondPort = Ports.free();
         HeadlineStores stores = HeadlineStores.start();
         List<String> overrides = stores.settings(column).entrySet().stream()
                 .map(setting -> "--override=" + setting)
                 .toList();
         ServerProcess process = column == Column.KAFKA
-                ? new KafkaServer(kafkaLibraries, "1g").start(directory, port, secondPort, Map.of())
-                : ServerProcess.up(home, directory, port, secondPort, Store.CREDENTIALS, overrides);
+                ? KafkaProcess.start(KafkaProcess.Setup.forBenchmark(kafkaLibraries, "1g"), directory, Map.of())
+                : FreshetProcess.forBenchmark(home, directory, port, secondPort, Store.CREDENTIALS, overrides);
         PerfTools tools = new PerfTools(home, process.bootstrap(), directory.resolve("client.log"));
         return new HeadlineServer(column, process, secondPort, tools, stores);
     }

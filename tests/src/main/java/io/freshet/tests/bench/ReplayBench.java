@@ -3,6 +3,9 @@ package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.SteadyLoad.Activity;
 import io.freshet.tests.bench.SteadyLoad.Phase;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +33,8 @@ public final class ReplayBench {
 
     private ReplayBench(Options options) throws IOException {
         this.options = options;
-        this.port = ServerProcess.freePort();
-        this.httpPort = ServerProcess.freePort();
+        this.port = Ports.free();
+        this.httpPort = Ports.free();
     }
 
     /**
@@ -149,7 +152,7 @@ public final class ReplayBench {
     }
 
     private ServerProcess startServer() throws IOException, InterruptedException {
-        return ServerProcess.up(options.home(), options.work(), port, httpPort);
+        return FreshetProcess.forBenchmark(options.home(), options.work(), port, httpPort, Map.of(), List.of());
     }
 
     private static void dropPageCache(Path objects) throws IOException, InterruptedException {

@@ -11,6 +11,9 @@ import static io.freshet.tests.kit.store.StoreRequest.Kind.PART;
 import static io.freshet.tests.kit.store.StoreRequest.Kind.PUT;
 
 import io.freshet.tests.bench.Workloads.Load;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.store.Requests;
 import io.freshet.tests.kit.store.Requests.Line;
 import io.freshet.tests.kit.store.Store;
@@ -125,22 +128,11 @@ public final class S3WalBench {
     }
 
     private ServerProcess startServer(Store store, Path directory) throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
-        List<String> command = new ArrayList<>(List.of(
-                options.home().resolve("bin/freshet").toString(),
-                "up",
-                "--data",
-                directory.resolve("data").toString(),
-                "--port",
-                Integer.toString(port),
-                "--http-port",
-                "0",
-                "--wal",
-                "s3",
-                "--bucket",
-                store.uri()));
+        int port = Ports.free();
+        List<String> command = new ArrayList<>(List.of("--wal", "s3", "--bucket", store.uri()));
+
         options.overrides().forEach(each -> command.add("--override=" + each));
-        return ServerProcess.start("freshet", command, Store.CREDENTIALS, directory.resolve("freshet.log"), port);
+        return FreshetProcess.forBenchmark(options.home(), directory, port, 0, Store.CREDENTIALS, command);
     }
 
     /** A load of {@code mibPerSecond}, or "trickle": five records a second. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.ServerProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

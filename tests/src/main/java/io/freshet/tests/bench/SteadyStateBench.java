@@ -2,6 +2,9 @@
 package io.freshet.tests.bench;
 
 import io.freshet.tests.bench.TimeSeries.Figure;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,10 +73,10 @@ public final class SteadyStateBench {
                 "--override", "log.retention.check.interval.ms=" + retention.toMillis() / CHECKS_PER_RETENTION));
         options.addAll(List.of(a).subList(7, a.length));
         Commands.killChildrenOnExit();
-        int httpPort = ServerProcess.freePort();
+        int httpPort = Ports.free();
         SteadyStateBench bench;
         try (ServerProcess server =
-                ServerProcess.up(Path.of(a[0]), work, ServerProcess.freePort(), httpPort, Map.of(), options)) {
+                FreshetProcess.forBenchmark(Path.of(a[0]), work, Ports.free(), httpPort, Map.of(), options)) {
             NumberedLoad.Shape shape = new NumberedLoad.Shape(
                     server.bootstrap(),
                     "steady",

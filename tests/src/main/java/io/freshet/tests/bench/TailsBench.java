@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -24,8 +28,9 @@ public final class TailsBench {
         long phaseMs = Integer.parseInt(a[5]) * 1000L;
         int rounds = Integer.parseInt(a[6]);
         Files.createDirectories(work);
-        int httpPort = ServerProcess.freePort();
-        try (ServerProcess server = ServerProcess.up(Path.of(a[0]), work, ServerProcess.freePort(), httpPort)) {
+        int httpPort = Ports.free();
+        try (ServerProcess server =
+                FreshetProcess.forBenchmark(Path.of(a[0]), work, Ports.free(), httpPort, Map.of(), List.of())) {
             new Workloads(server).createTopic("tail", PARTITIONS, Map.of());
             try (TailLoad load =
                     new TailLoad(server.bootstrap(), "tail", PARTITIONS, recordsPerSecond, Integer.parseInt(a[4]))) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.ServerProcess;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -222,7 +223,7 @@ final class Workloads {
                     quietSince = System.nanoTime();
                 }
                 if (System.nanoTime() - quietSince > Duration.ofSeconds(60).toNanos()) {
-                    throw new IllegalStateException("Reading " + topic + " from " + server.name() + " got stuck");
+                    throw new IllegalStateException("Reading " + topic + " from " + server.bootstrap() + " got stuck");
                 }
             }
         }
@@ -354,7 +355,7 @@ final class Workloads {
                 seen.addAndGet(consumer.poll(Duration.ofSeconds(10)).count());
                 if (System.nanoTime() - begin > Duration.ofMinutes(10).toNanos()) {
                     throw new IllegalStateException(
-                            "Only " + seen.get() + " of " + records + " records were read from " + server.name());
+                            "Only " + seen.get() + " of " + records + " records were read from " + server.bootstrap());
                 }
             }
         }

@@ -6,25 +6,20 @@ import static io.freshet.tests.host.HostedSettings.CONTROLLER_LISTENER;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedNodes;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -57,7 +52,7 @@ final class HostedCluster implements AutoCloseable {
     /** Formats and starts the controller and {@code brokers} brokers, with the {@link HostedSettings} in {@code directory}. */
     HostedCluster(Path directory, int brokers) throws IOException {
         this.directory = directory;
-        int port = freePort();
+        int port = Ports.free();
         controllerAddress = HOST + ":" + port;
         listeners.put(CONTROLLER_ID, CONTROLLER_LISTENER + "://" + controllerAddress);
         HostedSettings settings = HostedSettings.read(directory);
@@ -72,7 +67,7 @@ final class HostedCluster implements AutoCloseable {
                 settings.beginning());
         controller = NodeServer.start(config);
         try {
-            inParallel(IntStream.range(0, brokers).boxed().toList(), this::start);
+            EmbeddedNodes.inParallel(IntStream.range(0, brokers).boxed().toList(), this::start);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -99,7 +94,7 @@ final class HostedCluster implements AutoCloseable {
     }
 
     void stop(int id) {
-        broker(id).close();
+        EmbeddedNodes.stop(broker(id));
         running.remove(id);
     }
 
@@ -143,34 +138,10 @@ final class HostedCluster implements AutoCloseable {
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
-    private static void inParallel(Collection<Integer> ids, IntConsumer task) {
-        List<CompletableFuture<Void>> ends = new ArrayList<>();
-        for (int id : ids) {
-            CompletableFuture<Void> end = new CompletableFuture<>();
-            ends.add(end);
-            Threads.newThread("host-" + id, () -> {
-                        try {
-                            task.accept(id);
-                            end.complete(null);
-                        } catch (RuntimeException e) {
-                            end.completeExceptionally(e);
-                        }
-                    })
-                    .start();
-        }
-        CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).join();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     /** Ends the controller last, so that brokers can sign off. */
     @Override
     public void close() {
-        inParallel(List.copyOf(running.keySet()), this::stop);
-        controller.close();
+        EmbeddedNodes.inParallel(List.copyOf(running.keySet()), this::stop);
+        EmbeddedNodes.stop(controller);
     }
 }

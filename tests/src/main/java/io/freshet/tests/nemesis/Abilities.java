@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.tests.kit.cluster.FakeClocks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -4,6 +4,11 @@ package io.freshet.tests.nemesis;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.cluster.ClusterPlan;
+import io.freshet.tests.kit.cluster.FakeClocks;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.kit.store.StoreLatency;
 import io.freshet.tests.workload.Workload;
@@ -100,27 +105,24 @@ public final class CheckerMain {
         int brokers = Math.max((int) options.number("brokers"), zones.size());
         Optional<PrivateNetwork> network =
                 Enclosed.isEnclosed() ? Optional.of(PrivateNetwork.create(brokers)) : Optional.empty();
-        Optional<FakeClocks> clocks = abilities.kinds().contains(Disruption.Kind.CLOCK)
-                ? Optional.of(FakeClocks.in(directory.resolve("clocks")))
-                : Optional.empty();
+        ClusterPlan plan = Cluster.of(directory.resolve("fleet"), brokers);
+        network.ifPresent(plan::in);
+        if (abilities.kinds().contains(Disruption.Kind.CLOCK)) {
+            plan.with(FakeClocks.in(directory.resolve("clocks")));
+        }
         String storeHost = network.map(PrivateNetwork::storeHost).orElse("127.0.0.1");
         long latencySeed = options.number("store-latency");
         try (Store s3 = Store.fork(directory.resolve("s3"), "bench", storeHost)
                         .latency(latencySeed == 0 ? StoreLatency.none() : StoreLatency.likeS3(latencySeed));
                 WalStoreGroup walStores = WalStoreGroup.start(
                         directory, storeHost, options.isExpress() ? WalPlacement.EXPRESS_STORES : 0);
-                Cluster cluster = Cluster.start(
-                        new Cluster.Plan(
-                                Path.of(options.text("distribution")),
-                                directory.resolve("fleet"),
-                                brokers,
-                                settings(options, s3.uri(), walStores),
-                                Store.CREDENTIALS,
-                                network,
-                                clocks),
-                        node -> zones.isEmpty()
+                Cluster cluster = plan.distribution(Path.of(options.text("distribution")))
+                        .settings(settings(options, s3.uri(), walStores))
+                        .environment(Store.CREDENTIALS)
+                        .nodeSettings(node -> zones.isEmpty()
                                 ? Map.of()
-                                : Map.of("broker.rack", zones.get((node.id() - 1) % zones.size())))) {
+                                : Map.of("broker.rack", zones.get((node.id() - 1) % zones.size())))
+                        .start()) {
             OUT.println("cluster " + cluster.bootstrap() + ", lane " + options.text("lane") + ", nemesis "
                     + abilities.kinds());
             Optional<ExpressFaults> express = options.isExpress()
@@ -167,10 +169,7 @@ public final class CheckerMain {
                 problems.addAll(zones.finish(OUT));
             }
             problems.addAll(workload.finish(Duration.ofSeconds(options.number("final-seconds"))));
-            cluster.remarks().forEach(OUT::println);
-            List<String> errors = cluster.errorLines();
-            OUT.println(errors.size() + " lines of level ERROR in the servers' logs");
-            errors.stream().limit(20).forEach(OUT::println);
+            Incidents.takeExcept(Expects.LOST_SESSION).stream().limit(20).forEach(problems::add);
             return evaluate(history, workload.errors(), problems);
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
@@ -108,8 +109,8 @@ public interface Disruption {
             case VOTERS -> voters(cluster, random);
             case RESTART -> of("restart node " + id, () -> cluster.stop(id), () -> cluster.start(id));
             case PAUSE -> of("pause node " + id, () -> cluster.pause(id), () -> cluster.resume(id));
-            case PARTITION -> NetworkFaults.draw(cluster.network(), cluster, random);
-            case SLOW -> NetworkFaults.slow(cluster.network(), id);
+            case PARTITION -> NetworkFaults.draw((PrivateNetwork) cluster.network(), cluster, random);
+            case SLOW -> NetworkFaults.slow((PrivateNetwork) cluster.network(), id);
             case CLOCK -> clock(cluster, id, random);
             case STORE -> of("store " + fault, () -> store.inject(fault), store::heal);
             case OUTAGE -> outage(store, Duration.ofSeconds(60));

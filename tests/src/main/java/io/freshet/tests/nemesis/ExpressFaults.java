@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.tests.kit.cluster.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.common.FreshetException;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Availability;
 import java.io.IOException;
@@ -151,7 +152,7 @@ public final class Nemesis {
     private void awaitHealed(long healedNanos) throws IOException {
         long deadlineNanos = healedNanos + HEAL_TIMEOUT.toNanos();
         while (!availability.isAllUpSince(healedNanos)) {
-            List<Integer> fallen = cluster.fallen();
+            List<Integer> fallen = cluster.crashed();
             if (!fallen.isEmpty()) {
                 problems.add("nodes " + fallen + " have ended by themselves");
                 return;

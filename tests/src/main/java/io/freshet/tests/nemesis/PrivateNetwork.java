@@ -2,6 +2,7 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.cluster.NodeNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.InputStream;

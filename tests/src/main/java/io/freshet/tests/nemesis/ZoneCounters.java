@@ -3,6 +3,7 @@ package io.freshet.tests.nemesis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

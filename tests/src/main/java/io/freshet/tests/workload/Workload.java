@@ -4,6 +4,7 @@ package io.freshet.tests.workload;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.checker.HistoryWriter;
+import io.freshet.tests.kit.Leftovers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +91,7 @@ public final class Workload implements AutoCloseable {
             }
         }
         Workload workload = new Workload(options, historyFile);
+        Leftovers.add(workload::abort);
         workload.startClients();
         return workload;
     }
@@ -216,7 +218,6 @@ public final class Workload implements AutoCloseable {
         return await(TIMEOUT, condition);
     }
 
-    /** Awaitility is not on the class path of {@code freshet-check}. */
     private static boolean await(Duration timeout, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
 import io.freshet.tests.badinput.AnnouncingClients.Manners;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.netty.util.internal.PlatformDependent;
 import java.io.File;
 import java.io.IOException;
@@ -56,6 +59,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends malformed input. The server must respond or disconnect, stay up, and retain nothing. */
 @RunsAlone
 @Slow.Security
+// Inter-broker requests with random epochs fence later ones. Kafka's coordinators log these correct rejections as
+// errors.
+@Expects({
+    "TransactionCoordinatorFencedException: Invalid coordinator epoch",
+    "rejected the request because the state epoch did not match"
+})
 class BadInputIT {
     private static final int REQUESTS = Integer.getInteger("fuzz.requests", 8_000);
     private static final int CLIENTS = 6;
@@ -67,15 +76,24 @@ class BadInputIT {
 
     private static final String USED_MEMORY = "freshet_network_request_memory_bytes";
 
-    /** Inter-broker requests with random epochs fence later ones. Kafka's coordinators log these correct rejections as errors. */
-    private static final List<String> FENCED = List.of(
-            "TransactionCoordinatorFencedException: Invalid coordinator epoch",
-            "rejected the request because the state epoch did not match");
-
     @TempDir
     static Path directory;
 
-    private static final CapturedLog LOG = new CapturedLog();
+    /** Each partition of a coordinator keeps 512 KiB after its first write, which would look like a leak. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "offsets.topic.num.partitions",
+            "4",
+            "transaction.state.log.num.partitions",
+            "4",
+            "share.coordinator.state.topic.num.partitions",
+            "4",
+            "wal.capacity.bytes",
+            "67108864",
+            "storage.upload.bytes",
+            "16777216",
+            "cache.tail.bytes",
+            "100663296");
+
     private static EmbeddedServer server;
     private static KafkaProducer<byte[], byte[]> healthy;
     private static List<Uuid> topicIds;
@@ -85,7 +103,7 @@ class BadInputIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = EmbeddedServer.start(directory, Map.of());
+        server = EmbeddedServer.start(directory, SETTINGS);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             var created = admin.createTopics(List.of(
                     new NewTopic("healthy", 1, (short) 1),
@@ -127,7 +145,6 @@ class BadInputIT {
         if (server != null) {
             server.close();
         }
-        LOG.close();
     }
 
     @AfterEach
@@ -141,9 +158,6 @@ class BadInputIT {
                 });
         System.gc();
         healthyClientWorks();
-        assertThat(LOG.errors())
-                .filteredOn(error -> FENCED.stream().noneMatch(error::contains))
-                .isEmpty();
     }
 
     private static void healthyClientWorks() throws Exception {
@@ -317,7 +331,7 @@ class BadInputIT {
                         connection.send(produce("healthy", records.duplicate(), i));
                     }
                 } catch (IOException e) {
-                    LOG.errors().add("flood: " + e);
+                    Incidents.report("flood: " + e);
                 }
             });
             sender.start();

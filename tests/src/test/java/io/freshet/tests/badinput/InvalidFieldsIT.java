@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.Clients;
+import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

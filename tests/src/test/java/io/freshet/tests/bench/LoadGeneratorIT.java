@@ -4,7 +4,7 @@ package io.freshet.tests.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.tests.BrokersInOneProcess;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class LoadGeneratorIT {
 
     @Test
     void kafkasConsumerReadsEveryRecordAndDeviationsFail(@TempDir Path directory) throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(directory, 1, Map.of())) {
+        try (EmbeddedCluster brokers = new EmbeddedCluster(directory, 1, Map.of())) {
             brokers.createTopic(TOPIC, PARTITIONS, 1);
             try (var generator = new LoadGenerator(brokers.bootstrap(), TOPIC, PARTITIONS, 2, BATCH_RECORDS);
                     var other = new ProduceConnection(brokers.bootstrap(), TOPIC, PARTITIONS + 1, 1)) {

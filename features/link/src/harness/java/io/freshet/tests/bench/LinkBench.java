@@ -4,6 +4,10 @@ package io.freshet.tests.bench;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.freshet.tests.DirectConnection;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -66,18 +70,13 @@ public final class LinkBench {
         Path work = Files.createDirectories(Path.of(arguments[2]));
         long records = Long.parseLong(arguments[3]) * RECORDS_PER_MIB;
         List<String> codecs = List.of(arguments[4].split(",", -1));
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        try (ServerProcess source = new KafkaServer(home.resolve("lib/tools"), "1g")
-                        .start(work, ServerProcess.freePort(), ServerProcess.freePort(), Map.of());
-                ServerProcess target = ServerProcess.up(
-                        home,
-                        work,
-                        ServerProcess.freePort(),
-                        ServerProcess.freePort(),
-                        Map.of(),
-                        List.of("--override=undo.retention.ms=0"));
+
+        try (ServerProcess source = KafkaProcess.start(
+                        KafkaProcess.Setup.forBenchmark(home.resolve("lib/tools"), "1g"),
+                        work.resolve("kafka"),
+                        Map.of());
+                ServerProcess target = FreshetProcess.forBenchmark(
+                        home, work, Ports.free(), Ports.free(), Map.of(), List.of("--override=undo.retention.ms=0"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", target.bootstrap()))) {
             LinkBench bench = new LinkBench(home, work, source, target, admin, records);
             MirrorMaker mirror = new MirrorMaker(Path.of(arguments[1]), work, source.bootstrap(), target.bootstrap());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class ConnectMigrationST {
     @Test
     @SuppressWarnings("try") // A restarted worker needs no requests.
     void aWorkerMovesWithItsInternalTopics() throws Exception {
-        try (SourceKafka source = SourceKafka.start(directory.resolve("kafka"), Map.of("authorizer.class.name", ""));
+        try (KafkaProcess source = KafkaProcess.start(directory.resolve("kafka"), Map.of("authorizer.class.name", ""));
                 LinkedCluster cluster = new LinkedCluster(
                         directory.resolve("freshet"), 1, Map.of("group.initial.rebalance.delay.ms", "0"))) {
             String topic = source.createTopic("lines", 1, Map.of());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.tests.MavenJars;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +29,7 @@ final class ConnectProcess implements AutoCloseable {
                 "org.apache.kafka:connect-runtime:" + VERSION,
                 "org.apache.kafka:connect-file:" + VERSION,
                 "org.apache.logging.log4j:log4j-slf4j-impl:2.25.4");
-        address = "http://127.0.0.1:" + SourceKafka.freePort();
+        address = "http://127.0.0.1:" + Ports.free();
         Path settings = Files.writeString(directory.resolve("connect.properties"), """
                 bootstrap.servers=%s
                 listeners=%s

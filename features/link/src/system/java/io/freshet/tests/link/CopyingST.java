@@ -14,6 +14,7 @@ import io.freshet.link.state.Phase;
 import io.freshet.tests.DirectConnection;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -52,13 +53,13 @@ class CopyingST {
     @TempDir
     static Path dir;
 
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
     private static Link link;
 
     @BeforeAll
     static void start() throws Exception {
-        source = SourceKafka.start(
+        source = KafkaProcess.start(
                 Files.createDirectory(dir.resolve("source")), Map.of("log.cleaner.backoff.ms", "200"));
         cluster = new LinkedCluster(Files.createDirectory(dir.resolve("target")), 1, Map.of());
         link = cluster.putLink(source, Link.Selection.NONE);
@@ -184,7 +185,7 @@ class CopyingST {
         source.kill();
         emptyLog(high, 5_000_000_000L);
         emptyLog(truncated, 0);
-        source.restart();
+        source.start();
         produce(high, 10, Map.of());
         produce(truncated, 20, Map.of());
         source.admin().deleteTopics(List.of(recreated)).all().get();

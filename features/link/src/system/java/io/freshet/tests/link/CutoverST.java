@@ -12,6 +12,7 @@ import io.freshet.link.cutover.GateResult;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,12 +43,12 @@ class CutoverST {
     private static final String PREFIX = "cutover" + Long.toHexString(System.nanoTime());
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(directory.resolve("kafka"));
+        source = KafkaProcess.shared();
         cluster = new LinkedCluster(directory.resolve("freshet"), 2, Map.of());
         // The command also separates the producer IDs of the two clusters.
         assertThat(MigrationST.runLink(cluster.bootstrap(), "create", "--source", source.bootstrap()))

@@ -11,6 +11,7 @@ import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -57,12 +58,12 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowingST {
     private static final String PREFIX = "follow" + Long.toHexString(System.nanoTime());
 
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(directory.resolve("kafka"));
+        source = KafkaProcess.shared();
         cluster = new LinkedCluster(
                 directory.resolve("freshet"),
                 3,

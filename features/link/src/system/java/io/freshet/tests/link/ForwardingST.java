@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.link.state.Phase;
-import io.freshet.tests.Command;
 import io.freshet.tests.DirectConnection;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,13 +53,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ForwardingST {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private SourceKafka source;
+    private KafkaProcess source;
     private LinkedCluster cluster;
     private KafkaProducer<String, String> olderThanLink;
 
     @BeforeAll
     void link(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(Files.createDirectory(directory.resolve("source")));
+        source = KafkaProcess.shared();
         cluster = new LinkedCluster(Files.createDirectory(directory.resolve("freshet")), 2, Map.of());
         cluster.brokers.createTopic("ordinary", 1, 1);
         olderThanLink = producer(Map.of());

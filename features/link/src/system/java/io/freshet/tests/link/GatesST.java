@@ -10,6 +10,7 @@ import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.Gate;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 @Slow.Link
 class GatesST {
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(
+        source = KafkaProcess.start(
                 directory.resolve("kafka"),
                 Map.of("offset.metadata.max.bytes", "16384", "log.cleaner.backoff.ms", "200"));
         cluster = new LinkedCluster(directory.resolve("freshet"), 1, Map.of("group.initial.rebalance.delay.ms", "0"));
@@ -161,8 +162,8 @@ class GatesST {
 
     @Test
     void writesThatTheSourceHasNotReplicatedBlockTheSwitch(@TempDir Path directory) throws Exception {
-        try (SourceKafka leader = SourceKafka.start(directory.resolve("leader"), Map.of());
-                SourceKafka follower = leader.addBroker(directory.resolve("follower"), 2, Map.of())) {
+        try (KafkaProcess leader = KafkaProcess.start(directory.resolve("leader"), Map.of());
+                KafkaProcess follower = leader.addBroker(directory.resolve("follower"), 2, Map.of())) {
             TopicPartition partition = new TopicPartition("unreplicated", 0);
             eventually(() -> leader.admin()
                     .createTopics(List.of(new NewTopic(partition.topic(), Map.of(0, List.of(1, 2)))

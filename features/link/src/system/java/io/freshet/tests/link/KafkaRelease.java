@@ -2,11 +2,20 @@
 package io.freshet.tests.link;
 
 import io.freshet.tests.MavenJars;
+import io.freshet.tests.kit.KafkaProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /** A release of Apache Kafka from 2.1 to 3.9. */
 record KafkaRelease(String version) {
+    KafkaProcess start(Path directory, Map<String, String> overrides) throws IOException, InterruptedException {
+        Map<String, String> settings = new HashMap<>(overrides);
+        settings.put("authorizer.class.name", authorizer());
+        return KafkaProcess.startWithZooKeeper(KafkaProcess.Setup.forTest(resolve()), directory, settings);
+    }
+
     /** The directory of the broker's jars. */
     Path resolve() throws IOException, InterruptedException {
         String kafka = "org.apache.kafka:kafka_2.12:" + version;

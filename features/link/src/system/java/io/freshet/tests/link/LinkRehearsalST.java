@@ -12,10 +12,11 @@ import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.Gate;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class LinkRehearsalST {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private Path directory;
-    private SourceKafka source;
+    private KafkaProcess source;
     private Cluster cluster;
     private Admin admin;
     private String orders;
@@ -47,12 +48,9 @@ class LinkRehearsalST {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        source = SourceKafka.start(directory.resolve("kafka"));
-        cluster = Cluster.start(
-                FreshetProcess.distribution(),
-                Files.createDirectory(directory.resolve("freshet")),
-                3,
-                Map.of(
+        source = KafkaProcess.shared();
+        cluster = Cluster.of(Files.createDirectory(directory.resolve("freshet")), 3)
+                .settings(Map.of(
                         "wal.lanes",
                         "s3",
                         "wal.lane",
@@ -60,8 +58,8 @@ class LinkRehearsalST {
                         "offsets.topic.num.partitions",
                         "3",
                         "group.initial.rebalance.delay.ms",
-                        "0"),
-                Map.of());
+                        "0"))
+                .start();
         admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
         orders = source.createTopic("orders", 1, Map.of());
         assertThat(link("create", "--source", source.bootstrap())).isZero();

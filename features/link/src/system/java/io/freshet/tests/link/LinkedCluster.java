@@ -11,7 +11,8 @@ import io.freshet.link.state.LinkStore;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Phase;
 import io.freshet.metadata.MetadataNode;
-import io.freshet.tests.BrokersInOneProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,14 +26,14 @@ import org.apache.kafka.clients.admin.TopicDescription;
 public final class LinkedCluster implements AutoCloseable {
     public static final String LINK = "old";
 
-    public final BrokersInOneProcess brokers;
+    public final EmbeddedCluster brokers;
 
     public LinkedCluster(Path directory, int size, Map<String, String> overrides) {
-        brokers = new BrokersInOneProcess(directory, size, overrides);
+        brokers = new EmbeddedCluster(directory, size, overrides);
     }
 
     public LinkedCluster(Path directory, int size, Map<String, String> overrides, LocalZones zones) {
-        brokers = new BrokersInOneProcess(directory, size, overrides, zones);
+        brokers = new EmbeddedCluster(directory, size, overrides, zones);
     }
 
     public String bootstrap() {
@@ -64,7 +65,7 @@ public final class LinkedCluster implements AutoCloseable {
     }
 
     /** Stores the link {@link #LINK} without the checks of {@code freshet link create}. */
-    public Link putLink(SourceKafka source, Link.Selection selection) throws Exception {
+    public Link putLink(KafkaProcess source, Link.Selection selection) throws Exception {
         String clusterId = source.admin().describeCluster().clusterId().get();
         Link link = new Link(LINK, source.bootstrap(), clusterId, "", selection, 0, 0);
         LinkStore store = store();
@@ -73,7 +74,7 @@ public final class LinkedCluster implements AutoCloseable {
     }
 
     /** Stores a topic of the source as {@code COPYING}, then creates it with the same partitions and the given settings. */
-    public void putTopic(SourceKafka source, String topic, Map<String, String> configs) throws Exception {
+    public void putTopic(KafkaProcess source, String topic, Map<String, String> configs) throws Exception {
         TopicDescription described = requireNonNull(source.admin()
                 .describeTopics(List.of(topic))
                 .allTopicNames()

@@ -14,6 +14,8 @@ import io.freshet.tables.cli.TableCommand;
 import io.freshet.tables.engine.store.ClientFiles;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
@@ -61,14 +63,14 @@ class LinkedTablesST {
     private static final Map<String, String> COMPACTED =
             Map.of("cleanup.policy", "compact,delete", "segment.ms", "100", "min.cleanable.dirty.ratio", "0");
 
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
     private static String http;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(directory.resolve("kafka"));
-        http = "127.0.0.1:" + SourceKafka.freePort();
+        source = KafkaProcess.shared();
+        http = "127.0.0.1:" + Ports.free();
         cluster = new LinkedCluster(
                 directory.resolve("freshet"),
                 1,

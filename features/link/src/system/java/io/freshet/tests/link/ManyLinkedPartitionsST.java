@@ -12,6 +12,7 @@ import io.freshet.link.cutover.CutoverResult;
 import io.freshet.link.state.Link;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,13 +68,13 @@ class ManyLinkedPartitionsST {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong longestWriteMs = new AtomicLong();
 
-    private SourceKafka source;
+    private KafkaProcess source;
     private LinkedCluster cluster;
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aThousandPartitionsAreCopiedSwitchedAndReturnedUnderLoad(@TempDir Path directory) throws Exception {
-        try (SourceKafka kafka = SourceKafka.start(directory.resolve("kafka"), Map.of());
+        try (KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"), Map.of());
                 LinkedCluster freshet = new LinkedCluster(directory.resolve("freshet"), 2, Map.of())) {
             source = kafka;
             cluster = freshet;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.link.state.Phase;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

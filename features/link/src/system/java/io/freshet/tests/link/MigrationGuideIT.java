@@ -7,10 +7,12 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.BrokersInOneProcess;
-import io.freshet.tests.Command;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.SaslBrokers;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,10 +49,10 @@ class MigrationGuideIT {
 
     @Test
     void aTopicIsCopiedSwitchedReturnedAndFinished() throws Exception {
-        String kafka = "127.0.0.1:" + SourceKafka.freePort();
-        String freshet = "127.0.0.1:" + SourceKafka.freePort();
-        try (SourceKafka source = SourceKafka.start(directory.resolve("kafka"), secured(kafka, "user_link=secret"));
-                BrokersInOneProcess cluster =
+        String kafka = "127.0.0.1:" + Ports.free();
+        String freshet = "127.0.0.1:" + Ports.free();
+        try (KafkaProcess source = KafkaProcess.start(directory.resolve("kafka"), secured(kafka, "user_link=secret"));
+                EmbeddedCluster cluster =
                         new SaslBrokers(directory.resolve("freshet"), List.of(freshet), secured(freshet, "")).brokers) {
             source.admin()
                     .createTopics(List.of(new NewTopic(topic, 1, (short) 1)))

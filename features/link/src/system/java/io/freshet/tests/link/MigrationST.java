@@ -6,14 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.cli.Freshet;
 import io.freshet.link.state.Phase;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.checker.HistoryWriter;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.link.MigrationFaults.Victim;
-import io.freshet.tests.nemesis.Cluster;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class MigrationST {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private SourceKafka source;
+    private KafkaProcess source;
     private Cluster cluster;
     private Admin admin;
     private List<MovedProducer> producers;
@@ -147,17 +147,14 @@ class MigrationST {
     }
 
     private void startClusters(Map<String, String> wal) throws Exception {
-        source = open(SourceKafka.start(directory.resolve("kafka")));
+        source = open(KafkaProcess.shared());
         Map<String, String> settings = new java.util.HashMap<>(wal);
         settings.put("offsets.topic.num.partitions", "3");
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");
-        cluster = open(Cluster.start(
-                FreshetProcess.distribution(),
-                Files.createDirectory(directory.resolve("freshet")),
-                3,
-                settings,
-                Map.of()));
+        cluster = open(Cluster.of(Files.createDirectory(directory.resolve("freshet")), 3)
+                .settings(settings)
+                .start());
         admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
         opened.add(() -> admin.close(Duration.ZERO));
     }

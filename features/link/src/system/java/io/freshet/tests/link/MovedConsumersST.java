@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.command.local.LocalZones;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Consumers move from Apache Kafka at awkward moments, and continue where they were. */
 @Slow.Link
 class MovedConsumersST {
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(
+        source = KafkaProcess.start(
                 directory.resolve("kafka"),
                 Map.of(
                         "share.coordinator.state.topic.replication.factor",
@@ -241,7 +242,7 @@ class MovedConsumersST {
             assertThat(position).isLessThan(15);
             assertThat(consumer.endOffsets(List.of(partition))).containsValue(position);
         } finally {
-            source.restart();
+            source.start();
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,13 +53,13 @@ class OldSourceST {
             "delete.retention.ms",
             "0");
 
-    private SourceKafka source;
+    private KafkaProcess source;
     private LinkedCluster cluster;
     private LinkCommandLine link;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(directory.resolve("kafka"), RELEASE, Map.of("log.cleaner.backoff.ms", "200"));
+        source = RELEASE.start(directory.resolve("kafka"), Map.of("log.cleaner.backoff.ms", "200"));
         cluster = new LinkedCluster(
                 directory.resolve("freshet"),
                 1,

@@ -10,6 +10,7 @@ import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.CutoverResult;
 import io.freshet.link.cutover.Gate;
 import io.freshet.link.state.Link;
+import io.freshet.tests.kit.KafkaProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The link of one test between shared clusters. Its group has the link's name, and its topics have one partition. */
-record OwnLink(String name, SourceKafka source, LinkedCluster cluster) {
-    static OwnLink create(String name, SourceKafka source, LinkedCluster cluster) {
+record OwnLink(String name, KafkaProcess source, LinkedCluster cluster) {
+    static OwnLink create(String name, KafkaProcess source, LinkedCluster cluster) {
         OwnLink link = new OwnLink(name, source, cluster);
         link.change("create", new LinkRequests.Connect(name, source.bootstrap(), null, null));
         link.change("add", new LinkRequests.Add(name, new Link.Selection(List.of(), List.of(name), false, false)));

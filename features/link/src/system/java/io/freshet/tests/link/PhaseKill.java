@@ -5,7 +5,7 @@ import io.freshet.command.client.BrokerCommands;
 import io.freshet.link.admin.LinkReport;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.state.Phase;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

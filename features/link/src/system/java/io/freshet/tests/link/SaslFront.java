@@ -3,6 +3,7 @@ package io.freshet.tests.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.freshet.tests.kit.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,7 @@ final class SaslFront implements AutoCloseable {
 
     SaslFront(boolean playsIam) throws IOException {
         this.playsIam = playsIam;
-        kafkaPort = SourceKafka.freePort();
+        kafkaPort = Ports.free();
         threads.execute(this::serve);
     }
 

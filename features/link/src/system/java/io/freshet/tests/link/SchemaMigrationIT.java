@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.freshet.schemas.cli.SchemasCommand;
-import io.freshet.tests.BrokersInOneProcess;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,11 +39,11 @@ class SchemaMigrationIT {
 
     @Test
     void schemasAreImportedAndThenFollowed() throws Exception {
-        try (BrokersInOneProcess source = new BrokersInOneProcess(directory.resolve("source"), 1, HTTP)) {
+        try (EmbeddedCluster source = new EmbeddedCluster(directory.resolve("source"), 1, HTTP)) {
             from = source.server(1).registryUrl().orElseThrow();
             Map<String, String> settings = new HashMap<>(HTTP);
             settings.put("schema.registry.allowed.urls", from);
-            try (BrokersInOneProcess target = new BrokersInOneProcess(directory.resolve("target"), 1, settings)) {
+            try (EmbeddedCluster target = new EmbeddedCluster(directory.resolve("target"), 1, settings)) {
                 to = target.server(1).registryUrl().orElseThrow();
                 fillSource();
                 importAndRepeat();

@@ -11,6 +11,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.freshet.link.source.AllowedTargets;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +56,7 @@ class SourceTokensST {
     private static HttpServer http;
     private static SaslFront oauth;
     private static SaslFront iam;
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static Admin admin;
     private static LinkedCluster cluster;
     private static LinkCommandLine link;
@@ -81,8 +83,8 @@ class SourceTokensST {
         oauth = new SaslFront(false);
         iam = new SaslFront(true);
         String prefix = "listener.name.oauth.oauthbearer.";
-        String plain = "INTERNAL://127.0.0.1:" + SourceKafka.freePort();
-        source = SourceKafka.start(
+        String plain = "INTERNAL://127.0.0.1:" + Ports.free();
+        source = KafkaProcess.start(
                 directory.resolve("kafka"),
                 Map.of(
                         "listeners",

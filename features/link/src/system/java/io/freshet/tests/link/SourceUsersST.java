@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.link.state.Link;
-import io.freshet.tests.Command;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,8 +58,8 @@ class SourceUsersST {
 
     @Test
     void usersAuthenticateWithTheirOldPasswords(@TempDir Path directory) throws Exception {
-        String sasl = "127.0.0.1:" + SourceKafka.freePort();
-        try (SourceKafka source = SourceKafka.start(
+        String sasl = "127.0.0.1:" + Ports.free();
+        try (KafkaProcess source = KafkaProcess.start(
                         directory.resolve("kafka"), Map.of("metadata.log.max.snapshot.interval.ms", "1000"));
                 LinkedCluster cluster = new LinkedCluster(
                         directory.resolve("freshet"),
@@ -108,7 +110,7 @@ class SourceUsersST {
         }
     }
 
-    private static String linkWithAclsAndQuotas(SourceKafka source, LinkedCluster cluster) throws Exception {
+    private static String linkWithAclsAndQuotas(KafkaProcess source, LinkedCluster cluster) throws Exception {
         String topic = source.createTopic("orders", 1, Map.of());
         source.admin()
                 .createAcls(List.of(

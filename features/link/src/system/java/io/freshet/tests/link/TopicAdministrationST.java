@@ -10,6 +10,7 @@ import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,13 +46,13 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 @Slow.Link
 class TopicAdministrationST {
-    private static SourceKafka source;
+    private static KafkaProcess source;
     private static LinkedCluster cluster;
     private static LinkCommandLine link;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(
+        source = KafkaProcess.start(
                 directory.resolve("kafka"),
                 Map.of("super.users", "User:nobody", "allow.everyone.if.no.acl.found", "true"));
         cluster = new LinkedCluster(
@@ -110,7 +111,7 @@ class TopicAdministrationST {
                     .hasMessageContaining("freshet link exclude");
             create("unselected");
         } finally {
-            source.restart();
+            source.start();
         }
         eventually(() -> create("app-later"));
     }

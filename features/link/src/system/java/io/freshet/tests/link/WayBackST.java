@@ -17,6 +17,7 @@ import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.KafkaProcess;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,12 +54,12 @@ import org.junit.jupiter.api.io.TempDir;
 class WayBackST {
     private static final Map<String, Object> PLAIN = Map.of("enable.idempotence", false);
 
-    private SourceKafka source;
+    private KafkaProcess source;
     private LinkedCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        source = SourceKafka.start(directory.resolve("kafka"));
+        source = KafkaProcess.shared();
         cluster = new LinkedCluster(directory.resolve("freshet"), 2, Map.of());
         cluster.separateProducerIds();
         cluster.putLink(source, Link.Selection.NONE);

@@ -4,7 +4,7 @@ package io.freshet.tests.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.Clients;
-import io.freshet.tests.link.SourceKafka;
+import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,7 +17,7 @@ final class Migration implements AutoCloseable {
     private final Clients source;
     private NumberedProducer producer;
 
-    Migration(Site site, SourceKafka kafka, Path distribution) throws Exception {
+    Migration(Site site, KafkaProcess kafka, Path distribution) throws Exception {
         this.site = site;
         this.source = new Clients(kafka.bootstrap());
         source.createTopic(TOPIC, 3, Map.of());

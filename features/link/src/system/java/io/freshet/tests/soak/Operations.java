@@ -4,7 +4,7 @@ package io.freshet.tests.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.FreshetVersion;
-import io.freshet.tests.FreshetProcess;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

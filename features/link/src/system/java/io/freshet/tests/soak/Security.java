@@ -3,7 +3,7 @@ package io.freshet.tests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tests.Command;
+import io.freshet.tests.kit.Command;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.tests.Clients;
-import io.freshet.tests.Command;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.HttpVisitor;
 import io.freshet.tests.ReleasedBuild;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.cluster.ClusterPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,10 +69,13 @@ record Site(Path directory, Cluster cluster, Stores stores, Security security) i
         settings.put("wal.takeover.path", Files.createDirectories(directory.resolve("wals")) + "/{broker}.wal");
         Map<String, String> environment = stores.environment();
         environment.put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1");
-        Cluster.Plan plan = new Cluster.Plan(
-                release.distribution(), directory.resolve("nodes"), EXTRA_BROKER, settings, environment);
-        Cluster cluster = Cluster.prepare(
-                plan, node -> Map.of("broker.rack", ZONES.get((node.id() - 1) % ZONES.size())), release::format);
+        ClusterPlan plan = Cluster.of(directory.resolve("nodes"), EXTRA_BROKER)
+                .distribution(release.distribution())
+                .settings(settings)
+                .environment(environment);
+        Cluster cluster = plan.nodeSettings(node -> Map.of("broker.rack", ZONES.get((node.id() - 1) % ZONES.size())))
+                .formattedBy(release::format)
+                .prepare();
         return new Site(directory, cluster, stores, security);
     }
 

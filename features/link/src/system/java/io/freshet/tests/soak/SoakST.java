@@ -7,8 +7,9 @@ import io.freshet.tests.LongRun;
 import io.freshet.tests.ReleasedBuild;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.KafkaProcess;
 import io.freshet.tests.kit.store.Fault;
-import io.freshet.tests.link.SourceKafka;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Link
 @RunsAlone
 @LongRun
+@Expects(Expects.LOST_SESSION)
 class SoakST {
     /** In a shorter run, retention and compaction do not reach a steady state. */
     private static final int MIN_MINUTES_FOR_LEVELS = 90;
@@ -56,7 +58,7 @@ class SoakST {
         journal.note("seed " + seed + ", directory " + directory);
         ReleasedBuild release = ReleasedBuild.last();
         try (Stores stores = Stores.start(directory.resolve("s3"));
-                SourceKafka kafka = SourceKafka.start(directory.resolve("kafka"), Map.of());
+                KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"), Map.of());
                 Site site = Site.prepare(directory, stores, release);
                 Operations operations = new Operations(site, journal)) {
             journal.disturb("start", () -> site.start(Site.VOTERS));

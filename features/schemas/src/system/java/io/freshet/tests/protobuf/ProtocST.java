@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import io.freshet.tests.BrokersInOneProcess;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,7 +40,7 @@ class ProtocST {
     Path sources;
 
     private PublicApis apis;
-    private BrokersInOneProcess cluster;
+    private EmbeddedCluster cluster;
 
     private interface FileCheck {
         void run(FileDescriptorProto file) throws Exception;
@@ -49,7 +49,7 @@ class ProtocST {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         apis = new PublicApis();
-        cluster = new BrokersInOneProcess(directory, 1, Map.of("http.listener", "127.0.0.1:0"));
+        cluster = new EmbeddedCluster(directory, 1, Map.of("http.listener", "127.0.0.1:0"));
     }
 
     @AfterEach

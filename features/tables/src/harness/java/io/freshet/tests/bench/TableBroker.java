@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +28,7 @@ record TableBroker(Path home, Path work, int controllerPort, int httpPort) {
 
     /** After the topics are made, so that it gets none of their partitions. */
     ServerProcess start(String clusterId) throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
+        int port = Ports.free();
         Path log = work.resolve("second.log");
         String settings = Files.write(
                         work.resolve("second.properties"),
@@ -39,25 +42,25 @@ record TableBroker(Path home, Path work, int controllerPort, int httpPort) {
                                 "log.dirs=" + work.resolve("second"),
                                 "storage.uri=" + work.resolve("data/objects").toUri()))
                 .toString();
-        Process format = new ProcessBuilder(
-                        script("kafka-storage.sh"),
-                        "format",
-                        "--cluster-id=" + clusterId,
-                        "-c",
-                        settings,
-                        "--no-initial-controllers")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        if (format.waitFor() != 0) {
-            throw new IOException("The second broker's directory could not be formatted; see " + log);
-        }
-        return ServerProcess.start(
-                "the second broker",
-                List.of("chrt", "--idle", "0", script("freshet-server-start.sh"), settings),
-                Map.of(),
+        Command.exec(
+                        120,
+                        Map.of(),
+                        List.of(
+                                script("kafka-storage.sh"),
+                                "format",
+                                "--cluster-id=" + clusterId,
+                                "-c",
+                                settings,
+                                "--no-initial-controllers"))
+                .requireSuccess();
+        ServerProcess broker = new ServerProcess(
+                "127.0.0.1:" + port,
                 log,
-                port);
+                Map.of(),
+                List.of("chrt", "--idle", "0", script("freshet-server-start.sh"), settings));
+        broker.launch();
+        broker.awaitStartup(() -> broker.output().contains("Ready: node"));
+        return broker;
     }
 
     private String script(String name) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,12 +49,12 @@ public final class TableWritersBench {
     /** Arguments: distribution, data directory, measurement, seconds of a phase, rows, rows per second, lag in ms, whether the writer has its own process. */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
-        int httpPort = ServerProcess.freePort();
+        int httpPort = Ports.free();
         List<String> options = List.of(
                 "--override=table.writer.process=" + a[7],
                 "--override=table.writer.slots=" + (a[2].equals("committer") ? JsonOrders.PARTITIONS : 2));
         try (ServerProcess server =
-                        ServerProcess.up(Path.of(a[0]), work, ServerProcess.freePort(), httpPort, Map.of(), options);
+                        FreshetProcess.forBenchmark(Path.of(a[0]), work, Ports.free(), httpPort, Map.of(), options);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()));
                 JsonOrders orders = new JsonOrders(server.bootstrap())) {
             TableWritersBench bench = new TableWritersBench(admin, orders, httpPort, Integer.parseInt(a[3]));

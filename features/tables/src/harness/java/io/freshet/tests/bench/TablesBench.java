@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,15 +63,16 @@ public final class TablesBench {
      */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
-        int httpPort = ServerProcess.freePort();
-        int port = ServerProcess.freePort();
-        TableBroker second = new TableBroker(Path.of(a[0]), work, ServerProcess.freePort(), ServerProcess.freePort());
+        int httpPort = Ports.free();
+        int port = Ports.free();
+        TableBroker second = new TableBroker(Path.of(a[0]), work, Ports.free(), Ports.free());
         List<String> options = new ArrayList<>(second.optionsOfFirst(port));
         options.add("--override=table.writer.process=" + !a[6].equals("inside"));
         // Each phase has one upload.
         options.add("--override=undo.retention.ms=0");
         options.add("--override=storage.upload.interval.ms=" + Integer.parseInt(a[4]) * 1000);
-        try (ServerProcess server = ServerProcess.up(Path.of(a[0]), work, port, httpPort, Map.of(), options);
+        try (ServerProcess server =
+                        FreshetProcess.forBenchmark(Path.of(a[0]), work, port, httpPort, Map.of(), options);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             TablesBench bench =
                     new TablesBench(server, httpPort, Integer.parseInt(a[4]) * 1000L, Integer.parseInt(a[5]));
@@ -84,7 +88,7 @@ public final class TablesBench {
             if (a[6].equals("apart")) {
                 try (ServerProcess writer =
                         second.start(admin.describeCluster().clusterId().get())) {
-                    System.out.println("Tables are written by " + writer.name());
+                    System.out.println("Tables are written by " + writer.bootstrap());
                     bench.writerHttpPort = second.httpPort();
                     bench.besideClients(admin, recordsPerSecond);
                 }

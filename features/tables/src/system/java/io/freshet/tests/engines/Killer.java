@@ -3,8 +3,8 @@ package io.freshet.tests.engines;
 
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.FreshetProcess;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

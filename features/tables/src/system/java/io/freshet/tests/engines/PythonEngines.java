@@ -3,7 +3,7 @@ package io.freshet.tests.engines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tests.Command;
+import io.freshet.tests.kit.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

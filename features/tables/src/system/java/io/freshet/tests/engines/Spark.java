@@ -4,7 +4,7 @@ package io.freshet.tests.engines;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tests.Command;
+import io.freshet.tests.kit.Command;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

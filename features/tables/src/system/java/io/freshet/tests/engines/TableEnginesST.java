@@ -10,12 +10,11 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
-import io.freshet.tests.Command;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -89,8 +88,9 @@ class TableEnginesST {
         PythonEngines.install();
         Spark.install();
         report("Seed " + SEED + ", " + KILLS + " kills, in " + directory);
-        try (Cluster cluster = Cluster.start(
-                        FreshetProcess.distribution(), directory.resolve("cluster"), BROKERS, SETTINGS, Map.of());
+        try (Cluster cluster = Cluster.of(directory.resolve("cluster"), BROKERS)
+                        .settings(SETTINGS)
+                        .start();
                 Warehouse warehouse = Warehouse.of(CatalogAddress.of(cluster.http(1)));
                 Spark spark = new Spark("http://" + cluster.http(1) + "/iceberg", directory.resolve("spark"))) {
             this.cluster = cluster;

@@ -12,12 +12,11 @@ import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.rows.FileRows;
-import io.freshet.tests.Command;
-import io.freshet.tests.FreshetProcess;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
-import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,8 +85,7 @@ class TableErasureST {
     void tablesContinueWithoutTheErasedRowsAndFiles() throws Exception {
         PythonEngines.install();
         Spark.install();
-        try (Cluster cluster = Cluster.start(
-                        FreshetProcess.distribution(), directory.resolve("cluster"), 1, Map.of(), Map.of());
+        try (Cluster cluster = Cluster.of(directory.resolve("cluster"), 1).start();
                 Warehouse warehouse = Warehouse.of(CatalogAddress.of(cluster.http(1)));
                 Spark spark = new Spark(catalogUri(cluster), directory.resolve("spark"));
                 KafkaProducer<String, String> producer = new KafkaProducer<>(

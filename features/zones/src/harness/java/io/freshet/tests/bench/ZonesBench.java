@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Requests;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.kit.store.StoreLatency;
 import io.freshet.tests.kit.store.StoreRequest;
 import io.freshet.tests.nemesis.AdminFaults;
-import io.freshet.tests.nemesis.Cluster;
 import io.freshet.tests.nemesis.ZoneCounters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,20 +36,18 @@ public final class ZonesBench {
     public static void main(String[] arguments) throws Exception {
         Path work = Files.createDirectories(Path.of(arguments[1]));
         try (Store store = Store.forkForBenchmark(work.resolve("s3")).latency(StoreLatency.likeS3(1));
-                Cluster cluster = Cluster.start(
-                        new Cluster.Plan(
-                                Path.of(arguments[0]),
-                                work.resolve("cluster"),
-                                ZoneLoad.ZONES,
-                                Map.of(
-                                        "storage.uri",
-                                        store.uri(),
-                                        "balance.enabled",
-                                        "false",
-                                        "broker.session.timeout.ms",
-                                        "30000"),
-                                Store.CREDENTIALS),
-                        node -> Map.of("broker.rack", ZoneLoad.rack(node.id())))) {
+                Cluster cluster = Cluster.of(work.resolve("cluster"), ZoneLoad.ZONES)
+                        .distribution(Path.of(arguments[0]))
+                        .settings(Map.of(
+                                "storage.uri",
+                                store.uri(),
+                                "balance.enabled",
+                                "false",
+                                "broker.session.timeout.ms",
+                                "30000"))
+                        .environment(Store.CREDENTIALS)
+                        .nodeSettings(node -> Map.of("broker.rack", ZoneLoad.rack(node.id())))
+                        .start()) {
             createTopic(cluster);
             for (String phase : List.of(arguments).subList(3, arguments.length)) {
                 String[] parts = phase.split(":", 2);
@@ -58,7 +57,7 @@ public final class ZonesBench {
                     measure(phase, load, cluster, store, Integer.parseInt(arguments[2]));
                 }
             }
-            cluster.errorLines().forEach(System.out::println);
+            Incidents.takeExcept().forEach(System.out::println);
         }
     }
 

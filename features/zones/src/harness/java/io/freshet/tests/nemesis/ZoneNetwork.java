@@ -4,6 +4,7 @@ package io.freshet.tests.nemesis;
 import static io.freshet.tests.nemesis.PrivateNetwork.sh;
 
 import io.freshet.command.local.LocalClusterNode;
+import io.freshet.tests.kit.cluster.NodeNetwork;
 import java.io.IOException;
 import java.util.List;
 

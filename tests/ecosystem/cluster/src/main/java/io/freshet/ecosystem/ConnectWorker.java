@@ -3,6 +3,7 @@ package io.freshet.ecosystem;
 
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,7 +40,7 @@ public final class ConnectWorker implements AutoCloseable {
     }
 
     public static ConnectWorker start(Path directory, String bootstrap) throws IOException {
-        int port = JavaProgram.freePort();
+        int port = Ports.free();
         Map<String, String> values = new HashMap<>(SETTINGS);
         values.put("bootstrap.servers", bootstrap);
         values.put("listeners", "http://localhost:" + port);

@@ -3,8 +3,6 @@ package io.freshet.ecosystem;
 
 import java.io.IOException;
 import java.io.Writer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,12 +22,9 @@ public final class JavaProgram implements AutoCloseable {
     }
 
     /** Starts {@code mainClass} on this JVM's class path. */
-    public static JavaProgram start(Path directory, String mainClass, Map<String, String> properties) throws IOException {
-        return start(directory, System.getProperty("java.class.path"), mainClass, properties);
-    }
-
-    static JavaProgram start(Path directory, String classPath, String mainClass, Map<String, String> properties)
+    public static JavaProgram start(Path directory, String mainClass, Map<String, String> properties)
             throws IOException {
+        String classPath = System.getProperty("java.class.path");
         String file = write(directory, properties).toString();
         return new JavaProgram(
                 List.of(java(), "-Xmx512m", "-Dlog4j2.level=INFO", "-cp", classPath, mainClass, file),
@@ -55,12 +50,6 @@ public final class JavaProgram implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-    }
-
-    public static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     /** Fails if the program has exited unexpectedly. */

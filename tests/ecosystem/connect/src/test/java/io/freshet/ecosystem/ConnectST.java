@@ -4,6 +4,8 @@ package io.freshet.ecosystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file becomes a topic, each line once, and the topic becomes a file, while a broker and then the worker are killed. */
+@Expects("Node 2 exited")
 class ConnectST {
     private static final int LINES_EACH = 5_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(300);
@@ -30,7 +33,7 @@ class ConnectST {
     void eachLineOfAFileIsOnceInTheTopicAndReachesTheOtherFile() throws Exception {
         Path source = Files.createFile(directory.resolve("source.txt"));
         Path sink = directory.resolve("sink.txt");
-        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+        try (FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"));
                 ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), brokers.bootstrap())) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("lines", 1);

@@ -4,6 +4,8 @@ package io.freshet.ecosystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each change of a database is in a topic once, and the topic's table has the database's rows, though a broker is killed. */
+@Expects("Node 2 exited")
 class DebeziumST {
     private static final String TOPIC = "shop.public.orders";
     private static final Map<String, String> AS_TABLE = Map.of(
@@ -46,7 +49,7 @@ class DebeziumST {
         try (Postgres postgres = new Postgres(databaseDirectory);
                 Connection connection = postgres.connect();
                 Statement sql = connection.createStatement();
-                ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"));
                 ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), brokers.bootstrap())) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create(TOPIC, 3, AS_TABLE);

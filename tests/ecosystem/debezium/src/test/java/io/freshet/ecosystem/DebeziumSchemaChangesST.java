@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -36,7 +38,7 @@ class DebeziumSchemaChangesST {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private ThreeBrokers brokers;
+    private FreshetProcess brokers;
     private ChangingOrders orders;
     private String topic;
 
@@ -78,7 +80,7 @@ class DebeziumSchemaChangesST {
 
     private void run(Connection database, Dialect dialect, Map<String, String> connection) throws Exception {
         try (ChangingOrders source = new ChangingOrders(database, dialect.localTime());
-                ThreeBrokers cluster = ThreeBrokers.start(directory.resolve("brokers"));
+                FreshetProcess cluster = ThreeBrokers.start(directory.resolve("brokers"));
                 ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), cluster.bootstrap())) {
             orders = source;
             brokers = cluster;
@@ -174,7 +176,12 @@ class DebeziumSchemaChangesST {
     private String command(String text) throws IOException, InterruptedException {
         String http = text.startsWith("table resume") ? "" : " --http " + brokers.http();
         String which = text.contains("--topic") ? "" : " --topic " + topic;
-        return brokers.run((text + which + http + " --bootstrap-server " + brokers.bootstrap()).split(" "));
+        return Command.run(
+                        600,
+                        Map.of(),
+                        "freshet",
+                        (text + which + http + " --bootstrap-server " + brokers.bootstrap()).split(" "))
+                .requireSuccess();
     }
 
     private JsonNode summary() throws IOException {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,7 @@ class DebeziumTypesST {
         HttpServer registry = DirectoryAvroConverter.registry(Files.createDirectory(directory.resolve("schemas")));
         try (Postgres postgres = new Postgres(databaseDirectory);
                 Connection database = postgres.connect();
-                ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+                FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"));
                 ConnectWorker worker = ConnectWorker.start(directory.resolve("worker"), brokers.bootstrap())) {
             Topics topics = new Topics(brokers.bootstrap());
             run(database, "tables.sql");
@@ -89,7 +90,7 @@ class DebeziumTypesST {
         }
     }
 
-    private static void assertEqual(Connection database, String table, ThreeBrokers brokers, String copy)
+    private static void assertEqual(Connection database, String table, FreshetProcess brokers, String copy)
             throws IOException, InterruptedException, SQLException {
         List<SourceColumn> columns = SourceColumn.of(database, table);
         // The column _exact has the values that their own columns cannot hold.

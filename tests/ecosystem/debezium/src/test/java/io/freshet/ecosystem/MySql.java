@@ -3,6 +3,7 @@ package io.freshet.ecosystem;
 
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ final class MySql implements AutoCloseable {
     static final String USER = "root";
 
     private final Path directory;
-    private final int port = JavaProgram.freePort();
+    private final int port = Ports.free();
     private final Process server;
 
     MySql(Path directory) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ package io.freshet.ecosystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class Postgres implements AutoCloseable {
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
 
     private final Path directory;
-    private final int port = JavaProgram.freePort();
+    private final int port = Ports.free();
     private final Process server;
 
     /** @param directory an empty one that other users can reach */

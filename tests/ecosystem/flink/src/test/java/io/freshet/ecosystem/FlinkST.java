@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.ecosystem;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A job copies a topic exactly once. A broker is killed; then the job is broken off and begins again at its last checkpoint. */
+@Expects("Node 2 exited")
 class FlinkST {
     @TempDir
     Path directory;
 
     @Test
     void eachRecordIsCopiedOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
+        try (FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("in", 3);
             topics.create("out", 3);

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.ecosystem;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,6 +15,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** MirrorMaker 2 copies a topic from Apache Kafka and another one to it, each record once, while a broker is killed. */
+@Expects("Node 2 exited")
 class MirrorMakerST {
     private static final List<String> REPLICATION_FACTORS = List.of(
             "replication.factor",
@@ -26,8 +31,11 @@ class MirrorMakerST {
 
     @Test
     void eachRecordIsCopiedOnceInBothDirections() throws Exception {
-        try (ApacheKafka kafka = ApacheKafka.start(directory.resolve("kafka"));
-                ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
+        try (KafkaProcess kafka = KafkaProcess.start(
+                        KafkaProcess.Setup.forTest(Path.of(System.getProperty("kafka.lib"))),
+                        directory.resolve("kafka"),
+                        Map.of());
+                FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics theirs = new Topics(kafka.bootstrap());
             Topics ours = new Topics(brokers.bootstrap());
             theirs.create("numbers", 3);
@@ -51,7 +59,7 @@ class MirrorMakerST {
         }
     }
 
-    private static Map<String, String> settings(ApacheKafka kafka, ThreeBrokers brokers) throws IOException {
+    private static Map<String, String> settings(KafkaProcess kafka, FreshetProcess brokers) throws IOException {
         Map<String, String> settings = new HashMap<>();
         settings.put("clusters", "kafka, freshet");
         settings.put("kafka.bootstrap.servers", kafka.bootstrap());
@@ -62,7 +70,7 @@ class MirrorMakerST {
         settings.put("kafka.exactly.once.source.support", "enabled");
         settings.put("freshet.exactly.once.source.support", "enabled");
         settings.put("dedicated.mode.enable.internal.rest", "true");
-        settings.put("listeners", "http://localhost:" + JavaProgram.freePort());
+        settings.put("listeners", "http://localhost:" + Ports.free());
         settings.put("plugin.discovery", "service_load");
         // Apache Kafka is a single broker here, and MirrorMaker asks for two or three replicas.
         REPLICATION_FACTORS.forEach(key -> settings.put(key, "1"));

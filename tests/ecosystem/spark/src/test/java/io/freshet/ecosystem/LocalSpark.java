@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.ecosystem;
 
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import org.apache.spark.sql.SparkSession;
 
@@ -8,7 +9,7 @@ import org.apache.spark.sql.SparkSession;
 final class LocalSpark {
     private LocalSpark() {}
 
-    static SparkSession start(ThreeBrokers brokers, Path directory) {
+    static SparkSession start(FreshetProcess brokers, Path directory) {
         SparkSession spark = SparkSession.builder()
                 .master("local[2]")
                 .config("spark.ui.enabled", "false")

@@ -4,6 +4,8 @@ package io.freshet.ecosystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -15,13 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A streaming query copies a topic into files, each record once. A broker is killed; the query is stopped and started again. */
+@Expects("Node 2 exited")
 class SparkStreamingST {
     @TempDir
     Path directory;
 
     @Test
     void eachRecordIsInTheFilesOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+        try (FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"));
                 SparkSession spark = LocalSpark.start(brokers, directory.resolve("spark"))) {
             new Topics(brokers.bootstrap()).create("in", 3);
             try (Numbers numbers = Numbers.writeTo(brokers.bootstrap(), "in")) {
@@ -59,7 +62,7 @@ class SparkStreamingST {
                 .until(() -> query.recentProgress().length >= wanted);
     }
 
-    private StreamingQuery copy(SparkSession spark, ThreeBrokers brokers) {
+    private StreamingQuery copy(SparkSession spark, FreshetProcess brokers) {
         return spark.readStream()
                 .format("kafka")
                 .option("kafka.bootstrap.servers", brokers.bootstrap())

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spark, through the brokers' catalog, and {@code freshet query} read the rows that a consumer of the topic makes of its records. */
+@Expects("Node 2 exited")
 class SparkTablesST {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int KEYS = 24;
@@ -60,7 +63,7 @@ class SparkTablesST {
 
     @Test
     void allThreeReadTheSameRows() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"));
+        try (FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"));
                 SparkSession spark = LocalSpark.start(brokers, directory.resolve("spark"))) {
             Topics topics = new Topics(brokers.bootstrap());
             for (String topic : TOPICS.keySet()) {
@@ -112,7 +115,7 @@ class SparkTablesST {
     }
 
     /** From the id {@link #KEYS} on, keys come again: with a new nested field, or without a value. */
-    private static void write(ThreeBrokers brokers, int firstId, int endId) throws Exception {
+    private static void write(FreshetProcess brokers, int firstId, int endId) throws Exception {
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", brokers.bootstrap()), new StringSerializer(), new StringSerializer())) {
             List<Future<?>> sent = new ArrayList<>();
@@ -178,7 +181,7 @@ class SparkTablesST {
                 .collectAsList();
     }
 
-    private static List<String> byQuery(ThreeBrokers brokers, String topic) throws IOException, InterruptedException {
+    private static List<String> byQuery(FreshetProcess brokers, String topic) throws IOException, InterruptedException {
         return JSON.readTree(brokers.query("select " + ROW.formatted("epoch_ms", 1) + " as line from topics." + topic))
                 .findValuesAsText("line");
     }

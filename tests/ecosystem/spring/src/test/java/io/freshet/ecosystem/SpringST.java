@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.ecosystem;
 
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FreshetProcess;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -16,13 +18,14 @@ import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 
 /** Three listeners copy a topic in transactions, each record once, while a broker is killed. */
+@Expects("Node 2 exited")
 class SpringST {
     @TempDir
     Path directory;
 
     @Test
     void eachRecordIsCopiedOnce() throws Exception {
-        try (ThreeBrokers brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
+        try (FreshetProcess brokers = ThreeBrokers.start(directory.resolve("brokers"))) {
             Topics topics = new Topics(brokers.bootstrap());
             topics.create("in", 3);
             topics.create("out", 3);

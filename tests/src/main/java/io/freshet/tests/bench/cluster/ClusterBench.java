@@ -2,6 +2,8 @@
 package io.freshet.tests.bench.cluster;
 
 import io.freshet.tests.bench.WriteClock;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,7 +38,8 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
     private static final Duration CALM = Duration.ofSeconds(10);
 
     public void measureKafka(Path libraries, Path directory) throws Exception {
-        try (Nodes nodes = new KafkaNodes(libraries, directory)) {
+        try (Nodes nodes = new Nodes(KafkaProcess.prepareCluster(
+                KafkaProcess.Setup.forBenchmark(libraries, "1g"), directory, Nodes.COUNT))) {
             measure(nodes);
         }
     }
@@ -44,14 +47,21 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
     public void measureFreshet(
             Path distribution, Path directory, Map<String, String> settings, Map<String, String> environment)
             throws Exception {
-        try (Nodes nodes = new FreshetNodes(distribution, directory, settings, environment)) {
+        Cluster cluster = Cluster.of(directory, Nodes.COUNT)
+                .distribution(distribution)
+                .settings(settings)
+                .settings(Map.of("balance.enabled", "false"))
+                .environment(Map.of("KAFKA_HEAP_OPTS", System.getenv().getOrDefault("KAFKA_HEAP_OPTS", "")))
+                .environment(environment)
+                .prepare();
+        try (Nodes nodes = new Nodes(cluster.ids().stream().map(cluster::node).toList())) {
             measure(nodes);
         }
     }
 
     private void measure(Nodes nodes) throws Exception {
         for (int id = 1; id <= Nodes.VOTERS; id++) {
-            nodes.start(id);
+            nodes.get(id).launch();
         }
         try (ClusterAdmin admin = new ClusterAdmin(nodes.bootstrap())) {
             admin.awaitBrokers(Nodes.VOTERS);
@@ -66,10 +76,10 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
         admin.create(TOPIC, Nodes.assignment(PARTITIONS, 1), Map.of());
         fill(nodes);
         try (WriteClock clock = new WriteClock(nodes.bootstrap(), TOPIC, PARTITIONS, Duration.ofMillis(100))) {
-            nodes.start(Nodes.COUNT);
+            nodes.get(Nodes.COUNT).launch();
             admin.awaitBrokers(Nodes.COUNT);
             Thread.sleep(CALM.toMillis());
-            double before = mibIn(nodes.directory(Nodes.COUNT));
+            double before = mibIn(nodes.get(Nodes.COUNT).directory());
             List<Integer> moved =
                     IntStream.range(0, PARTITIONS / 2).map(i -> 2 * i).boxed().toList();
             long moving = System.nanoTime();
@@ -77,7 +87,9 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
             clock.mark();
             clock.awaitAll();
             results.accept("Move half of " + gib + " GiB to a new broker (s)", secondsSince(moving));
-            results.accept("Data copied to its disk (MiB)", mibIn(nodes.directory(Nodes.COUNT)) - before);
+            results.accept(
+                    "Data copied to its disk (MiB)",
+                    mibIn(nodes.get(Nodes.COUNT).directory()) - before);
         }
     }
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.cluster;
 
-import io.freshet.tests.bench.Commands;
 import io.freshet.tests.bench.WriteClock;
+import io.freshet.tests.kit.ServerProcess;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
@@ -17,10 +16,10 @@ final class Failovers {
     private static final Duration WRITES_BEFORE_FAILURE = Duration.ofSeconds(10);
 
     private enum Failure {
-        KILLED_BROKER("Failover: killed broker (s)", "-KILL", false),
-        KILLED_CONTROLLER("Failover: killed active controller (s)", "-KILL", true),
+        KILLED_BROKER("Failover: killed broker (s)", "KILL", false),
+        KILLED_CONTROLLER("Failover: killed active controller (s)", "KILL", true),
         /** Like a lost machine, a frozen process neither responds nor closes its connections. */
-        LOST_MACHINE("Failover: lost machine of the active controller (s)", "-STOP", true);
+        LOST_MACHINE("Failover: lost machine of the active controller (s)", "STOP", true);
 
         private final String figure;
         private final String signal;
@@ -56,16 +55,13 @@ final class Failovers {
     private static long outageMs(Failure failure, Nodes nodes, ClusterAdmin admin, WriteClock clock) throws Exception {
         int controller = admin.activeController();
         int victim = failure.isController ? controller : controller % Nodes.VOTERS + 1;
-        ProcessHandle process = nodes.process(victim);
-        Commands.run(
-                List.of("kill", failure.signal, Long.toString(process.pid())),
-                Map.of(),
-                nodes.directory(victim).resolve("kill.log"));
+        ServerProcess process = nodes.get(victim);
+        process.unwatch();
+        process.signal(failure.signal);
         clock.mark();
         clock.awaitAll();
-        process.destroyForcibly();
-        process.onExit().join();
-        nodes.start(victim);
+        process.close();
+        process.launch();
         return IntStream.range(0, PARTITIONS).mapToLong(clock::firstMs).max().orElseThrow();
     }
 }

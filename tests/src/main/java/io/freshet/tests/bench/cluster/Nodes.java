@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.cluster;
 
-import java.io.IOException;
-import java.nio.file.Path;
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.ServerProcess;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Four server processes of one kind on this machine, of which the first three vote in the quorum. Used by one thread. */
-interface Nodes extends AutoCloseable {
-    int COUNT = 4;
-    int VOTERS = 3;
+record Nodes(List<ServerProcess> processes) implements AutoCloseable {
+    static final int COUNT = 4;
+    static final int VOTERS = 3;
 
     /** Spreads the leaders and replicas of a topic evenly over the first three nodes. */
     static List<List<Integer>> assignment(int partitions, int replicas) {
@@ -21,16 +22,17 @@ interface Nodes extends AutoCloseable {
     }
 
     /** Of the first three nodes. */
-    String bootstrap();
+    String bootstrap() {
+        return processes.stream().limit(VOTERS).map(ServerProcess::bootstrap).collect(Collectors.joining(","));
+    }
 
-    /** Starts the process of a node, 1 to 4, without waiting until it serves. */
-    void start(int id) throws IOException;
-
-    ProcessHandle process(int id);
-
-    /** All that the node keeps on its own disk. */
-    Path directory(int id);
+    ServerProcess get(int id) {
+        return processes.get(id - 1);
+    }
 
     @Override
-    void close();
+    public void close() {
+        Incidents.takeExcept().forEach(System.err::println);
+        processes.forEach(ServerProcess::close);
+    }
 }

@@ -2,9 +2,8 @@
 package io.freshet.tests.link.random;
 
 import io.freshet.tests.SaslBrokers;
-import io.freshet.tests.link.SourceKafka;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
 final class ClusterPair implements AutoCloseable {
     final Side source;
     final Side freshet;
-    private final List<SourceKafka> kafka = new ArrayList<>();
+    private final List<KafkaProcess> kafka = new ArrayList<>();
     private final SaslBrokers local;
 
     ClusterPair(Path directory, int size) throws Exception {
@@ -35,7 +34,7 @@ final class ClusterPair implements AutoCloseable {
             local = new SaslBrokers(directory.resolve("freshet"), sasl, settings());
             freshet = new Side("Freshet", local.brokers.bootstrap(), sasl.get(0), local.brokers.admin);
         } catch (Exception e) {
-            kafka.forEach(SourceKafka::close);
+            kafka.forEach(KafkaProcess::close);
             throw e;
         }
     }
@@ -52,7 +51,7 @@ final class ClusterPair implements AutoCloseable {
             settings.put("replica.fetch.backoff.ms", "100");
             settings.put("broker.session.timeout.ms", "60000");
             Path own = directory.resolve("kafka-" + id);
-            kafka.add(id == 1 ? SourceKafka.start(own, settings) : kafka.get(0).addBroker(own, id, settings));
+            kafka.add(id == 1 ? KafkaProcess.start(own, settings) : kafka.get(0).addBroker(own, id, settings));
         }
         Admin admin = kafka.get(0).admin();
         Side.await("Kafka's brokers")
@@ -82,11 +81,7 @@ final class ClusterPair implements AutoCloseable {
     }
 
     private static String freeAddress() {
-        try {
-            return "127.0.0.1:" + SourceKafka.freePort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return "127.0.0.1:" + Ports.free();
     }
 
     /** Groups may move before a link selects them, so only the ACLs of topics are left to the links. */
@@ -128,6 +123,6 @@ final class ClusterPair implements AutoCloseable {
     @Override
     public void close() {
         local.brokers.close();
-        kafka.forEach(SourceKafka::close);
+        kafka.forEach(KafkaProcess::close);
     }
 }

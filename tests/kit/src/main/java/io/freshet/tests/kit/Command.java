@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests;
+package io.freshet.tests.kit;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ public record Command(int code, String output, String errors) {
     }
 
     /** Full path of a script in the distribution's bin. */
-    static String script(String name) {
+    public static String script(String name) {
         return FreshetProcess.distribution().resolve("bin").resolve(name).toString();
     }
 
@@ -53,5 +53,13 @@ public record Command(int code, String output, String errors) {
             Files.deleteIfExists(output);
             Files.deleteIfExists(errors);
         }
+    }
+
+    /** Returns the output, or fails unless the exit code is 0. */
+    public String requireSuccess() {
+        if (code != 0) {
+            throw new AssertionError("The command exited with code " + code + ":\n" + output + errors);
+        }
+        return output;
     }
 }

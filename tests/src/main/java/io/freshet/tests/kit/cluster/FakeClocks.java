@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.nemesis;
+package io.freshet.tests.kit.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests;
+package io.freshet.tests.kit.cluster;
 
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
@@ -9,8 +9,8 @@ import io.freshet.cli.KafkaStorage;
 import io.freshet.command.local.LocalCluster;
 import io.freshet.command.local.LocalClusterNode;
 import io.freshet.command.local.LocalZones;
-import io.freshet.common.runtime.Threads;
 import io.freshet.server.BrokerServer;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,11 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -31,31 +31,31 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /** A cluster of whole brokers on ports of this machine, in this process. Used by one thread. */
-public final class BrokersInOneProcess implements AutoCloseable {
+public final class EmbeddedCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MIB = 1 << 20;
 
-    final LocalCluster cluster;
+    public final LocalCluster cluster;
     private final Function<LocalClusterNode, Map<String, String>> ownSettings;
     private final Map<Integer, BrokerServer> running = Collections.synchronizedMap(new TreeMap<>());
     public final Admin admin;
 
-    public BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides) {
+    public EmbeddedCluster(Path directory, int brokers, Map<String, String> overrides) {
         this(directory, brokers, overrides, Map.of());
     }
 
     /** @param client how clients connect */
-    BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides, Map<String, Object> client) {
+    public EmbeddedCluster(Path directory, int brokers, Map<String, String> overrides, Map<String, Object> client) {
         this(directory, brokers, overrides, client, LocalZones.NONE, node -> Map.of());
     }
 
     /** With zone routing, unless {@code overrides} disable it. */
-    public BrokersInOneProcess(Path directory, int brokers, Map<String, String> overrides, LocalZones zones) {
+    public EmbeddedCluster(Path directory, int brokers, Map<String, String> overrides, LocalZones zones) {
         this(directory, brokers, overrides, Map.of(), zones, node -> Map.of());
     }
 
     /** @param ownSettings the settings that differ between nodes */
-    BrokersInOneProcess(
+    public EmbeddedCluster(
             Path directory,
             int brokers,
             Map<String, String> overrides,
@@ -72,25 +72,10 @@ public final class BrokersInOneProcess implements AutoCloseable {
         settings.putAll(overrides);
         cluster = LocalCluster.create(directory, brokers, new LocalCluster.FirstPorts(0, 0), settings, zones);
         cluster.nodes().forEach(node -> KafkaStorage.run(cluster.formatArguments(node)));
-        List<CompletableFuture<Void>> starts = new ArrayList<>();
-        for (int id = 1; id <= brokers; id++) {
-            int node = id;
-            CompletableFuture<Void> started = new CompletableFuture<>();
-            starts.add(started);
-            Threads.newThread("start-" + id, () -> {
-                        try {
-                            start(node);
-                            started.complete(null);
-                        } catch (RuntimeException e) {
-                            started.completeExceptionally(e);
-                        }
-                    })
-                    .start();
-        }
         try {
-            CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).join();
+            EmbeddedNodes.inParallel(IntStream.rangeClosed(1, brokers).boxed().toList(), this::start);
         } catch (RuntimeException e) {
-            closeServers();
+            EmbeddedNodes.inParallel(List.copyOf(running.keySet()), this::stop);
             throw e;
         }
         Map<String, Object> connection = new HashMap<>(client);
@@ -115,12 +100,13 @@ public final class BrokersInOneProcess implements AutoCloseable {
     public void start(int id) {
         running.put(
                 id,
-                BrokerServer.start(
-                        ServerConfig.load(cluster.node(id).propertiesFile(), ownSettings.apply(cluster.node(id)))));
+                EmbeddedNodes.start(
+                        ServerConfig.load(cluster.node(id).propertiesFile(), ownSettings.apply(cluster.node(id))),
+                        WalDevices.ofThisMachine()));
     }
 
     public void stop(int id) {
-        requireNonNull(running.remove(id), "node " + id + " does not run").close();
+        EmbeddedNodes.stop(requireNonNull(running.remove(id), "node " + id + " does not run"));
     }
 
     /** A topic whose every partition is led by {@code leader}, with all brokers as its replicas. */
@@ -142,7 +128,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
     }
 
     /** Waits until every running broker has the metadata that any of them has now, because a client may ask any broker next. */
-    void awaitMetadata() {
+    public void awaitMetadata() {
         List<BrokerServer> servers = List.copyOf(running.values());
         long newest = servers.stream()
                 .mapToLong(server -> server.image().offset())
@@ -179,25 +165,9 @@ public final class BrokersInOneProcess implements AutoCloseable {
                 .get(30, TimeUnit.SECONDS);
     }
 
-    private void closeServers() {
-        List<Thread> stops = new ArrayList<>();
-        for (BrokerServer server : List.copyOf(running.values())) {
-            Thread stop = Threads.newThread("stop", server::close);
-            stop.start();
-            stops.add(stop);
-        }
-        for (Thread stop : stops) {
-            try {
-                stop.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
     @Override
     public void close() {
         admin.close(Duration.ofSeconds(5));
-        closeServers();
+        EmbeddedNodes.inParallel(List.copyOf(running.keySet()), this::stop);
     }
 }

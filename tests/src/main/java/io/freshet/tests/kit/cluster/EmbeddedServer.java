@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests;
+package io.freshet.tests.kit.cluster;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.http.Route;
@@ -19,17 +19,22 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /** A whole server in this process, with a WAL of 24 MiB, whose faults a test can make. Used by one thread. */
-final class SmallServer implements AutoCloseable {
+public final class EmbeddedServer implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
     private final BrokerServer server;
 
-    private SmallServer(BrokerServer server) {
+    private EmbeddedServer(BrokerServer server) {
         this.server = server;
     }
 
+    /** Starts on {@code data} and any free port. */
+    public static EmbeddedServer start(Path data, Map<String, String> overrides) {
+        return start(data, 0, WalDevices.ofThisMachine(), overrides);
+    }
+
     /** Starts on {@code data}, formatting it if it is new; {@code port} 0: any free one. */
-    static SmallServer start(Path data, int port, WalDevices devices, Map<String, String> overrides) {
+    public static EmbeddedServer start(Path data, int port, WalDevices devices, Map<String, String> overrides) {
         Map<String, String> values = new HashMap<>();
         values.put("process.roles", "broker,controller");
         values.put("node.id", "1");
@@ -52,36 +57,51 @@ final class SmallServer implements AutoCloseable {
             MetadataFormat.format(
                     config.metadataDirectory(), Uuid.randomUuid().toString(), 1, Uuid.randomUuid(), "127.0.0.1", 9093);
         }
-        return new SmallServer(BrokerServer.start(config, devices));
+        return new EmbeddedServer(EmbeddedNodes.start(config, devices));
     }
 
-    String bootstrap() {
+    public String bootstrap() {
         return server.bootstrap();
     }
 
+    /** The port of the last listener. */
+    public int port() {
+        return Integer.parseInt(bootstrap().substring(bootstrap().lastIndexOf(':') + 1));
+    }
+
+    /** The first sample of a metric whose line begins with {@code name}. */
+    public double metric(String name) throws IOException, InterruptedException {
+        String text = text("/metrics");
+        return text.lines()
+                .filter(line -> line.startsWith(name))
+                .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("No metric " + name + " in " + text));
+    }
+
     /** Host and port of its HTTP listener. */
-    String http() {
+    public String http() {
         return server.httpAddress().orElseThrow();
     }
 
-    String registryUrl() {
+    public String registryUrl() {
         return server.registryUrl().orElseThrow();
     }
 
-    List<Route> httpRoutes() {
+    public List<Route> httpRoutes() {
         return server.httpRoutes();
     }
 
     /** Whether it would end its process by now. */
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return server.failure().isDone();
     }
 
-    int status(String path) throws IOException, InterruptedException {
+    public int status(String path) throws IOException, InterruptedException {
         return get(path).statusCode();
     }
 
-    String text(String path) throws IOException, InterruptedException {
+    public String text(String path) throws IOException, InterruptedException {
         return get(path).body();
     }
 
@@ -93,6 +113,6 @@ final class SmallServer implements AutoCloseable {
 
     @Override
     public void close() {
-        server.close();
+        EmbeddedNodes.stop(server);
     }
 }
