@@ -49,10 +49,6 @@ class WholeSabotageTest {
         });
     }
 
-    private String found(String what, QuorumSabotage ofQuorum, Sabotage ofStorage) {
-        return found(what, 1, ofQuorum, ofStorage);
-    }
-
     private String found(String what, int firstSeed, QuorumSabotage ofQuorum, Sabotage ofStorage) {
         return found(what, firstSeed, "", ofQuorum, ofStorage);
     }
