@@ -32,6 +32,7 @@ public final class LocalClusterRunner {
     private final LocalCluster cluster;
     private final PrintWriter out;
     private final List<NodeProcess> processes;
+    private volatile boolean isStopping;
 
     public LocalClusterRunner(LocalCluster cluster, PrintWriter out) {
         this.cluster = cluster;
@@ -116,7 +117,7 @@ public final class LocalClusterRunner {
         describe(processes).forEach(line -> out.println("  " + line));
         out.println();
         out.println("Try, in another terminal:");
-        String data = " --data " + cluster.directory();
+        String data = " --data " + shellWord(cluster.directory().toString());
         LocalZones zones = cluster.zones();
         if (!zones.names().isEmpty()) {
             zones.instructions(cluster.node(1).bootstrap()).forEach(line -> out.println("  " + line));
@@ -125,6 +126,11 @@ public final class LocalClusterRunner {
         out.println("  bin/freshet broker list" + data);
         out.println("  bin/freshet broker kill 1" + data + "    (kill -9; restart it with broker start 1)");
         out.flush();
+    }
+
+    /** Quotes a path where a shell would otherwise split or expand it. */
+    static String shellWord(String path) {
+        return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
     /** One line for each node. Scripts split these lines at whitespace, so the order of the fields is fixed. */
@@ -153,7 +159,7 @@ public final class LocalClusterRunner {
             for (NodeProcess process : processes) {
                 long pid = process.find().map(ProcessHandle::pid).orElse(0L);
                 Long before = known.put(process.node().id(), pid);
-                if (before != null && before != pid) {
+                if (before != null && before != pid && !isStopping) {
                     out.println(
                             pid == 0
                                     ? "Node " + process.node().id() + " exited (process " + before + ")"
@@ -166,6 +172,7 @@ public final class LocalClusterRunner {
     }
 
     private void stopAll() {
+        isStopping = true;
         List<ProcessHandle> ending = new ArrayList<>();
         for (NodeProcess process : processes) {
             process.find().ifPresent(ending::add);

@@ -46,6 +46,12 @@ class LocalClusterRunnerTest {
     }
 
     @Test
+    void suggestedCommandsQuoteTheDirectory() {
+        assertThat(LocalClusterRunner.shellWord("/data/node-1")).isEqualTo("/data/node-1");
+        assertThat(LocalClusterRunner.shellWord("/Ann's clone/$x")).isEqualTo("'/Ann'\\''s clone/$x'");
+    }
+
+    @Test
     void aNodeThatIsStillStartingIsReportedAndAwaited() throws Exception {
         failingProbes.set(1);
 
