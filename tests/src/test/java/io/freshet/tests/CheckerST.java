@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @Slow.Storage
 @RunsAlone
-@Expects(Expects.LOST_SESSION)
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class CheckerST {
     private static final String BUCKET = "checked";
 

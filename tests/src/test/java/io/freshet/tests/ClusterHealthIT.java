@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.command.local.LocalZones;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 @RunsAlone
 @Timeout(300)
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class ClusterHealthIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String BUCKET = "health";

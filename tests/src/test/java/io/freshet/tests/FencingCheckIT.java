@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A whole server whose store fails the fencing check. While the check's object keeps being deleted, the store accepts every put of it. */
 @Slow.Storage
 @Timeout(180)
+@Expects("no longer enforces conditional writes")
 class FencingCheckIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Non-Java clients authenticate with each mechanism, and report the cause of a failure. {@link KerberosIT} covers Kerberos. */
 @Slow.Security
+@Expects("The certificate CN=expired ")
 class ForeignAuthenticationIT {
     private static final String THIS_HOST = "dns:localhost,ip:127.0.0.1";
     private static final List<String> LISTENERS =

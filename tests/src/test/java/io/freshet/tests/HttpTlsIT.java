@@ -22,6 +22,7 @@ import io.freshet.http.ConsoleServer;
 import io.freshet.http.HealthSource;
 import io.freshet.http.WebResponse;
 import io.freshet.http.WebTls;
+import io.freshet.tests.kit.Expects;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -190,6 +191,7 @@ class HttpTlsIT {
     }
 
     @Test
+    @Expects("The certificate CN=old ")
     void clientsReportWhatIsWrongWithACertificate() throws Exception {
         serve(keys("PKCS12", certificates.issue("old.p12", "CN=old", HERE, -9, 3)));
         assertThatThrownBy(() -> get("/readyz"))

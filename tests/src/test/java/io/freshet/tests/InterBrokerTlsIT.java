@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One broker with an authorizer. On its inter-broker listener it is User:ANONYMOUS, which has no permissions. */
+@Expects("keeps its old certificates")
 class InterBrokerTlsIT {
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
     private static final String LOCATION = "listener.name.nodes.ssl.keystore.location";

@@ -95,7 +95,7 @@ public final class PartitionScenarios implements AutoCloseable {
             int lonely = all.otherThanController();
             all.cutOff("cut from all", lonely, SESSION_MS, () -> all.cutAll(lonely), () -> all.joinAll(lonely));
             all.withoutItsStore(all.otherThanController());
-            Incidents.requireOnly(Expects.LOST_SESSION, "cannot reach the object store");
+            Incidents.requireOnly(Expects.LOST_SESSION, Expects.LOST_STORE);
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
             System.out.println(FAILURE + e.toString().replaceAll("\\s+", " "));

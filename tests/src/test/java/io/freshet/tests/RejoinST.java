@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @RunsAlone
 @LongRun
-@Expects(Expects.LOST_SESSION)
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class RejoinST {
     @TempDir
     Path directory;

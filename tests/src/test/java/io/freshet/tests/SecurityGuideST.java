@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,19 +63,8 @@ class SecurityGuideST {
         assertThat(run(first.get(0)).code()).isZero();
         assertThat(first.get(1)).endsWith(START);
         run(first.get(1).replace(START, "").replace(FORMAT, settings() + FORMAT));
-        Process server = new ProcessBuilder("bash", "-c", "exec " + START)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("server.log").toFile())
-                .start();
+        ServerProcess server = ServerProcess.startInShell(directory, START, directory.resolve("server.log"), "Ready: ");
         try {
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> !server.isAlive()
-                            || Files.readString(directory.resolve("server.log")).contains("Ready: "));
-            assertThat(server.isAlive())
-                    .as(Files.readString(directory.resolve("server.log")))
-                    .isTrue();
             assertThat(run(first.get(2)).output()).contains("Created topic hello");
             assertThat(run(blocks(httpPage, "Authentication").get(0)).output()).contains("\"hello\"");
             assertThat(run(blocks("Delegation tokens").get(0)).output()).contains("User:admin", "User:scheduler");
@@ -85,8 +73,7 @@ class SecurityGuideST {
             assertThat(run(blocks("Restrict anonymous clients").get(0)).output())
                     .contains("principal=User:ANONYMOUS, host=127.0.0.1");
         } finally {
-            server.destroy();
-            server.waitFor();
+            server.stop();
         }
     }
 

@@ -9,6 +9,7 @@ import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Several TLS listeners of one server, each with keys of its own, and Kafka's client before them. */
 @Slow.Security
+@Expects("The certificate CN=old ")
 class TlsListenersIT {
     private static final List<String> NAMES =
             List.of("PLAINTEXT", "PKCS", "JKS", "PEM", "MUTUAL", "EXPIRED", "ELSEWHERE", "RENEWED");

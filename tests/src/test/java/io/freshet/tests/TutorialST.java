@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,16 +44,8 @@ class TutorialST {
                 .replace("data/tutorial", directory.resolve("data").toString());
         Path log = directory.resolve("server.log");
         String up = blocks("Start three brokers").get(0).replace(" --brokers 3", "");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec " + up)
-                .directory(FreshetProcess.distribution().toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process server = builder.start();
+        ServerProcess server = ServerProcess.startInShell(FreshetProcess.distribution(), up, log, "Freshet is up");
         try {
-            await().atMost(TIMEOUT)
-                    .until(() -> !server.isAlive() || Files.readString(log).contains("Freshet is up"));
-            assertThat(server.isAlive()).as(Files.readString(log)).isTrue();
             List<String> change = blocks("Change the schema");
             // The first block installs the client.
             run(blocks("Produce Avro records").get(1) + change.get(0));
@@ -73,8 +66,7 @@ class TutorialST {
                     + httpPort + "/registry" + topic;
             assertThat(run(external + "\n! " + backfill + " 2>&1")).contains("does not use the built-in one");
         } finally {
-            server.destroy();
-            server.waitFor();
+            server.stop();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.format.SlotObjects;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
@@ -176,6 +177,7 @@ class WalLanesST {
     }
 
     @Test
+    @Expects(Expects.LOST_SESSION)
     void aFencedLaneEndsTheServerAndTheNextStartTakesItOver() throws Exception {
         try (FreshetProcess server = start("s3")) {
             Clients clients = new Clients(server.bootstrap());

@@ -166,6 +166,7 @@ class StatusST {
 
     @Test
     @LongRun
+    @Expects("Failed to seal ")
     void partitionsWhoseWalCannotBeTakenOver() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), "data");
                 WatchedServer server = start(3, environment(s3), "storage.uri=" + s3.uri());
@@ -231,6 +232,7 @@ class StatusST {
 
     @Test
     @LongRun
+    @Expects("Node 3 exited")
     void aVoterWhoseDiskIsReplaced() throws Exception {
         try (WatchedServer server = start(3, Map.of());
                 Admin admin = server.clients().admin()) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -54,16 +55,8 @@ class TablesGuideST {
         Path log = directory.resolve("server.log");
         String up = steps("Start a broker").get(0).commands().strip() + " --data " + directory.resolve("data")
                 + " --port " + port + " --http-port " + httpPort + " --override table.writer.process=false";
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec " + up)
-                .directory(FreshetProcess.distribution().toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process server = builder.start();
+        ServerProcess server = ServerProcess.startInShell(FreshetProcess.distribution(), up, log, "Freshet is up");
         try {
-            await().atMost(TIMEOUT)
-                    .until(() -> !server.isAlive() || Files.readString(log).contains("Freshet is up"));
-            assertThat(server.isAlive()).as(Files.readString(log)).isTrue();
             // All records first, so that the tables are written while the next commands start.
             for (String example : EXAMPLES) {
                 for (Step step : steps(example)) {
@@ -81,8 +74,7 @@ class TablesGuideST {
             assertThat(runFirstExample("schema-registry")).contains("\"Order\"", "[\"orders-value\"]");
             assertThat(runFirstExample("cost")).contains("clicks");
         } finally {
-            server.destroy();
-            server.waitFor();
+            server.stop();
         }
     }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.command.local.LocalCluster;
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.ServerProcess;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,14 +35,13 @@ class ZonesGuideST {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<ServerProcess> started = new ArrayList<>();
 
     @AfterEach
-    void stop() throws InterruptedException {
-        started.forEach(Process::destroy);
-        for (Process process : started) {
-            process.waitFor();
-        }
+    void stop() {
+        // The commands share their nodes, so each would report the exits that the other causes.
+        started.forEach(ServerProcess::unwatch);
+        started.forEach(ServerProcess::close);
     }
 
     @Test
@@ -92,18 +92,8 @@ class ZonesGuideST {
     /** Returns the command's welcome. */
     private String up(String command) throws Exception {
         Path log = directory.resolve("up-" + started.size() + ".log");
-        ProcessBuilder builder = new ProcessBuilder(
-                        "bash", "-c", "exec " + command + " --data " + directory.resolve("data"))
-                .directory(FreshetProcess.distribution().toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("KAFKA_OPTS", "-XX:TieredStopAtLevel=1");
-        Process process = builder.start();
-        started.add(process);
-        await().atMost(TIMEOUT)
-                .until(() -> !process.isAlive() || Files.readString(log).contains("broker kill"));
-        assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+        started.add(ServerProcess.startInShell(
+                FreshetProcess.distribution(), command + " --data " + directory.resolve("data"), log, "broker kill"));
         return Files.readString(log);
     }
 

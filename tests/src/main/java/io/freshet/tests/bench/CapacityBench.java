@@ -67,11 +67,11 @@ public final class CapacityBench {
                     case "block" -> runFreshet(server, directory, List.of());
                     default -> runOnS3(server, directory);
                 }
-            } catch (Exception e) {
+            } catch (Exception | AssertionError e) {
                 failed.add(server);
                 e.printStackTrace();
             }
-            Path data = directory.resolve(server.equals("kafka") ? "kafka" : "data");
+            Path data = directory.resolve("data");
             if (Files.exists(data)) {
                 Commands.delete(data);
             }

@@ -216,7 +216,7 @@ public final class SteadyStateBench {
     }
 
     private void checkServer() throws IOException, InterruptedException {
-        List<String> log = Files.readAllLines(work.resolve("freshet.log"));
+        List<String> log = Files.readAllLines(server.logFile());
         long sessions =
                 log.stream().filter(line -> line.contains("Fencing broker")).count();
         long leases = log.stream()

@@ -169,7 +169,9 @@ public final class CheckerMain {
                 problems.addAll(zones.finish(OUT));
             }
             problems.addAll(workload.finish(Duration.ofSeconds(options.number("final-seconds"))));
-            Incidents.takeExcept(Expects.LOST_SESSION).stream().limit(20).forEach(problems::add);
+            Incidents.takeExcept(Expects.LOST_SESSION, Expects.LOST_STORE).stream()
+                    .limit(20)
+                    .forEach(problems::add);
             return evaluate(history, workload.errors(), problems);
         }
     }

@@ -103,7 +103,7 @@ class BadInputIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = EmbeddedServer.start(directory, SETTINGS);
+        server = EmbeddedServer.start(directory.resolve("data"), SETTINGS);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             var created = admin.createTopics(List.of(
                     new NewTopic("healthy", 1, (short) 1),

@@ -57,7 +57,7 @@ class InvalidFieldsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = EmbeddedServer.start(directory, Map.of());
+        server = EmbeddedServer.start(directory.resolve("data"), Map.of());
         new Clients(server.bootstrap()).createTopic(TOPIC, 1, Map.of());
     }
 

@@ -17,6 +17,7 @@ import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -207,6 +208,7 @@ class WayBackST {
     }
 
     @Test
+    @Expects("The feed of .* has stopped")
     void aForeignWriteStopsTheFeedAndTheComparisonNamesItsOffset() throws Exception {
         String topic = switched(1, Map.of());
         write(cluster.bootstrap(), topic, 0, 50, Map.of());
@@ -260,6 +262,7 @@ class WayBackST {
     }
 
     @Test
+    @Expects("The feed of .* has stopped")
     void aTopicThatWasRecreatedAtTheSourceIsNotFed() throws Exception {
         String topic = source.createTopic("way-back", 1, Map.of());
         cluster.putTopic(source, topic, Map.of());

@@ -16,8 +16,13 @@ public @interface Expects {
     String FAILED_DEVICE = "it acknowledges no further writes|Partition \\S+ failed; reopening";
 
     /** What a broker and its peers log when it is paused or isolated beyond its session, and rejoins. An exit is still an incident. */
-    String LOST_SESSION = "Shutting down this node: |SlotLane: The .* stopped: |Partition \\S+ failed; reopening"
-            + "|An upload round was abandoned .FENCED|cannot connect to broker";
+    String LOST_SESSION =
+            "Shutting down this node: (?!The metadata engine)|SlotLane: The .* stopped: |Partition \\S+ failed; reopening"
+                    + "|An upload round was abandoned .FENCED|cannot connect to broker";
+
+    /** What a broker logs when it alone cannot reach its stores, in addition to {@link #LOST_SESSION}. */
+    String LOST_STORE =
+            "cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal ";
 
     /** Regular expressions, each of which matches a part of an incident's message or stack trace. */
     String[] value();

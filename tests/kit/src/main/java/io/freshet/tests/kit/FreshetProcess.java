@@ -14,10 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** {@code freshet up} of a packaged distribution: one node, or a local cluster with the option {@code --brokers}. */
+/** {@code freshet up} of a packaged distribution: one node, or a local cluster with the option {@code --brokers} or {@code --zones}. */
 public final class FreshetProcess extends ServerProcess {
     private static final String HEAP = "-Xms256m -Xmx768m -XX:MaxDirectMemorySize=2500m";
     private static final Pattern HTTP = Pattern.compile("://([\\w.]+:\\d+)/readyz");
+    private static final int MAX_NODES = 32;
     private static boolean needsTraining = true;
 
     private final Path data;
@@ -52,8 +53,7 @@ public final class FreshetProcess extends ServerProcess {
                         .toList());
         this.data = data;
         this.port = port;
-        int brokers = options.indexOf("--brokers");
-        nodeLogs = IntStream.rangeClosed(1, brokers < 0 ? 0 : Integer.parseInt(options.get(brokers + 1)))
+        nodeLogs = IntStream.rangeClosed(1, MAX_NODES)
                 .mapToObj(id -> new ServerLog(data.resolve("node-" + id).resolve("server.log")))
                 .toList();
     }

@@ -18,7 +18,10 @@ public final class IncidentCheck implements BeforeAllCallback, AfterEachCallback
     @Override
     public void beforeAll(ExtensionContext context) {
         if (HAS_PRODUCT) {
-            BufferLeaks.install();
+            // A simulated kill abandons the buffers of its process. Simulations have their own JVMs.
+            if (!context.getTags().contains("simulated")) {
+                BufferLeaks.install();
+            }
             if (context.getRequiredTestClass().getName().matches(".*[IS]T")) {
                 context.getStore(ExtensionContext.Namespace.GLOBAL).put(LoggedErrors.class, LoggedErrors.watch());
             }

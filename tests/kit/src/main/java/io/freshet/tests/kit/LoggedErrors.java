@@ -14,7 +14,7 @@ import org.apache.logging.log4j.core.config.Property;
 final class LoggedErrors extends AbstractAppender implements AutoCloseable {
     /** The loggers of the test's own clients and stores. {@link BufferLeaks} reports what Netty's detector logs. */
     private static final Pattern OTHERS = Pattern.compile(
-            "org\\.apache\\.kafka\\.(clients|streams)\\.|org\\.gaul\\.|org\\.eclipse\\.jetty\\.|io\\.netty\\.util\\.ResourceLeakDetector");
+            "org\\.apache\\.kafka\\.(clients|streams)\\.|org\\.(gaul|testcontainers)\\.|org\\.eclipse\\.jetty\\.|io\\.netty\\.util\\.ResourceLeakDetector");
 
     private final LoggerContext context = LoggerContext.getContext(false);
 

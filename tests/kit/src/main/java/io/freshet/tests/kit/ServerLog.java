@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public final class ServerLog {
     private static final Pattern INCIDENT = Pattern.compile(String.join(
             "|",
-            "^[\\[\\d :.,\\]-]*(ERROR|FATAL) ",
+            "^[\\[\\d :.,TZ\\]-]*(main )?(ERROR|FATAL) ",
             "\"level\":\"(ERROR|FATAL)\"",
             "^Exception in thread ",
             // A server that abandons its shutdown only warns, and exits with 0.
@@ -24,7 +24,8 @@ public final class ServerLog {
             "^Node \\d+ exited"));
 
     /** The lines of a stack trace belong to the entry before them. */
-    private static final Pattern ENTRY_START = Pattern.compile("\n(?=\\[?\\d{4}-|\\{\"|Exception in thread |Node \\d)");
+    private static final Pattern ENTRY_START =
+            Pattern.compile("\n(?=\\[?\\d{4}-|\\{\"|Exception in thread |Node \\d|ERROR )");
 
     private final Path file;
     private final long startPosition;

@@ -62,6 +62,15 @@ public class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Runs a command line of the manual in {@code directory}, and waits until it has printed {@code welcome}. */
+    public static ServerProcess startInShell(Path directory, String commandLine, Path logFile, String welcome) {
+        List<String> command = List.of("bash", "-c", "cd \"$0\" && exec " + commandLine, directory.toString());
+        ServerProcess server = new ServerProcess("", logFile, Map.of(), command);
+        server.launch();
+        server.awaitStartup(() -> server.output().contains(welcome));
+        return server;
+    }
+
     /** Starts the process, without waiting until it serves. */
     public final void launch() {
         if (isAlive()) {
