@@ -32,14 +32,15 @@ final class LoggedErrors extends AbstractAppender implements AutoCloseable {
 
     @Override
     public void append(LogEvent event) {
-        String line = event.getLevel() + " [" + event.getThreadName() + "] " + event.getLoggerName() + ": "
-                + event.getMessage().getFormattedMessage();
-        if (ServerLog.isIncident(line) && !OTHERS.matcher(event.getLoggerName()).lookingAt()) {
-            StringWriter trace = new StringWriter();
-            if (event.getThrown() != null) {
-                event.getThrown().printStackTrace(new PrintWriter(trace));
-            }
-            Incidents.report((line + "\n" + trace).strip());
+        StringWriter trace = new StringWriter();
+        if (event.getThrown() != null) {
+            event.getThrown().printStackTrace(new PrintWriter(trace));
+        }
+        String entry = event.getLevel() + " [" + event.getThreadName() + "] " + event.getLoggerName() + ": "
+                + event.getMessage().getFormattedMessage() + "\n" + trace;
+        if (ServerLog.isIncident(entry)
+                && !OTHERS.matcher(event.getLoggerName()).lookingAt()) {
+            Incidents.report(entry.strip());
         }
     }
 

@@ -23,6 +23,10 @@ public final class ServerLog {
             // From freshet up --brokers
             "^Node \\d+ exited"));
 
+    /** Kafka's coordinator logs this, also in Kafka, if it moves or stops while it removes the offsets of a deleted topic. */
+    private static final Pattern AS_IN_KAFKA =
+            Pattern.compile("(?s)GroupCoordinator.* deleted topics .*NotCoordinatorException");
+
     /** The lines of a stack trace belong to the entry before them. */
     private static final Pattern ENTRY_START =
             Pattern.compile("\n(?=\\[?\\d{4}-|\\{\"|Exception in thread |Node \\d|ERROR )");
@@ -38,7 +42,7 @@ public final class ServerLog {
     }
 
     static boolean isIncident(String entry) {
-        return INCIDENT.matcher(entry).find();
+        return INCIDENT.matcher(entry).find() && !AS_IN_KAFKA.matcher(entry).find();
     }
 
     String text() {
