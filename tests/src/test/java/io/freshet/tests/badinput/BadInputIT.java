@@ -92,7 +92,7 @@ class BadInputIT {
             "storage.upload.bytes",
             "16777216",
             "cache.tail.bytes",
-            "100663296");
+            "134217728");
 
     private static EmbeddedServer server;
     private static KafkaProducer<byte[], byte[]> healthy;
