@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.WalStoreGroup;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Cluster
 @Slow.Storage
 @RunsAlone
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class ExpressWalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PARTITIONS = 3;

@@ -223,6 +223,7 @@ class StartStopST {
     }
 
     @Test
+    @LongRun // CI has the shard jdk25
     void theNewestSupportedJdkRunsTheServer() throws Exception {
         Optional<Path> jdk = findJdk("25");
         if (jdk.isEmpty()) {
