@@ -37,9 +37,11 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: |
+          echo "USER_HOME=$(getent passwd "$(id -u)" | cut -d: -f6)" >>"$GITHUB_ENV" # Java ignores HOME
       - uses: actions/cache@v4
         with:
-          path: /root/.m2/repository
+          path: ${{ env.USER_HOME }}/.m2/repository
           key: maven-${{ inputs.name }}-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - run: ${{ inputs.command }}
