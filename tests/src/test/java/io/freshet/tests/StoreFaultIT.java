@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.kit.store.Fault;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(170)
 @RunsAlone
 @Slow.Storage
+@Expects("^LEAK") // A slot keeps its payloads if its hung request outlives the server.
 class StoreFaultIT {
     private static final String BUCKET = "faults";
     private static final int PARTITIONS = 3;
