@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tests.kit.Expects;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +74,7 @@ class MirroredServerIT {
 
     /** No metadata changes, so the heartbeats must detect the takeover. */
     @Test
+    @Expects("Another process has taken over the metadata")
     void endsWhenAnotherProcessTakesTheClusterOver() throws Exception {
         try (BrokerServer old = BrokerServer.startOrFormat(config("first", "sync"));
                 BrokerServer owner = BrokerServer.start(config("second", "sync"))) {
