@@ -135,7 +135,6 @@
             <configuration>
               <excludedGroups>alone | kerberos</excludedGroups>
               <skipITs>${skip.integration}</skipITs>
-              <summaryFile>${project.build.directory}/failsafe-reports/summary-integration.xml</summaryFile>
               <forkCount>${test.forks}</forkCount>
               <environmentVariables>
                 <!-- Inherited by the servers and tools that tests start. -->
@@ -149,7 +148,6 @@
             <configuration>
               <excludedGroups>!alone</excludedGroups>
               <skipITs>${skip.alone}</skipITs>
-              <summaryFile>${project.build.directory}/failsafe-reports/summary-alone.xml</summaryFile>
               <!-- Netty reports leaks for the whole JVM, including the payloads of a slot whose request outlives its server. -->
               <reuseForks>false</reuseForks>
               <!-- These classes assert time bounds and run heavy loads, so servers keep the JIT compilers of a release. -->
@@ -164,7 +162,6 @@
             <configuration>
               <excludedGroups>!kerberos</excludedGroups>
               <skipITs>${skip.kerberos}</skipITs>
-              <summaryFile>${project.build.directory}/failsafe-reports/summary-kerberos.xml</summaryFile>
             </configuration>
           </execution>
         </executions>
