@@ -24,6 +24,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests retries and the resolution of lost responses step by step. The scheduler runs each task immediately and records its delay. */
@@ -93,6 +94,25 @@ class RetryTest {
         assertThatThrownBy(() -> get(store.stat("a")))
                 .hasMessageMatching(
                         ".*throttled.*\\(failed after 4 attempts; other attempts failed with [^(]*lost[^,]*\\)");
+    }
+
+    @Test
+    void closingEndsRequestsThatWaitForARetry() {
+        Scheduler stopped = (delayMs, task) -> () -> {};
+        var randomness = FaultyStoreTest.seeded(7);
+        ObjectStore closing = ObjectStores.over(
+                new FaultyDriver(memory, faults, atOnce, randomness),
+                POLICY,
+                meters,
+                Clock.system(),
+                stopped,
+                randomness);
+        faults.always(Op.PUT, fault(Effect.SLOW_DOWN));
+        faults.always(Op.CREATE, fault(Effect.LOST_REQUEST));
+        var requests = List.of(closing.put("a", text("x")), closing.putIfAbsent("b", text("x")));
+        assertThat(requests).noneMatch(CompletableFuture::isDone);
+        closing.close();
+        assertThat(requests).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
     @Test

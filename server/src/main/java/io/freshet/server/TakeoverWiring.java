@@ -57,7 +57,7 @@ final class TakeoverWiring {
         this.services = new S3WalServices(
                 runtime.clock(),
                 runtime.scheduler(),
-                WalWiring.untilStopped(executor),
+                WalWiring.untilStopped(executor, dropped -> {}),
                 runtime.randomness(),
                 runtime.meters());
     }

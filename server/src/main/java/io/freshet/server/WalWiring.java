@@ -240,13 +240,14 @@ public final class WalWiring {
         opened.add(describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
         return new StorageParts.Lane(
                 lane,
-                visitor -> openSlotWal(lane, parts, untilStopped(executor)),
+                // A slot's last response releases its payloads.
+                visitor -> openSlotWal(lane, parts, untilStopped(executor, Runnable::run)),
                 Optional.empty(),
                 config.partitionBytes());
     }
 
-    /** Requests to an unavailable store and their retries can end after the WAL has closed. Their tasks are dropped. */
-    static Executor untilStopped(ExecutorService threads) {
+    /** A request to an unavailable store can end after the threads have stopped. Its task then goes to {@code afterStop}. */
+    static Executor untilStopped(ExecutorService threads, Executor afterStop) {
         return task -> {
             try {
                 threads.execute(task);
@@ -254,6 +255,7 @@ public final class WalWiring {
                 if (!threads.isShutdown()) {
                     throw e;
                 }
+                afterStop.execute(task);
             }
         };
     }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.BufferLeaks;
+import io.freshet.tests.kit.Incidents;
 import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.kit.store.Fault;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A whole server under load whose object store fails in every way, one after the other. Seed: {@code -Dfreshet.seed}.
@@ -27,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(170)
 @RunsAlone
 @Slow.Storage
-@Expects("^LEAK") // A slot keeps its payloads if its hung request outlives the server.
 class StoreFaultIT {
     private static final String BUCKET = "faults";
     private static final int PARTITIONS = 3;
@@ -65,6 +67,35 @@ class StoreFaultIT {
     @LongRun
     void everyFaultOnlyDelaysTheBlockWal() throws Exception {
         assertEveryFaultOnlyDelays("block");
+    }
+
+    /** The other two stores complete each slot, so the requests to this one outlive the server. */
+    @ParameterizedTest
+    @EnumSource(names = {"HANGS", "SLOW_DOWN"})
+    void aStopReleasesThePayloadsOfUnfinishedRequests(Fault fault) throws Exception {
+        String stores = s3.uri() + "&attemptTimeoutMs=60000&maxAttempts=100,file://" + directory.resolve("b")
+                + ",file://" + directory.resolve("c");
+        Map<String, String> settings =
+                Map.of("wal.lanes", "express", "wal.lane", "express", "wal.express.uris", stores);
+        writeAndStop(settings, fault);
+        // The buffers are reachable until the store's event loops have ended.
+        await().during(Duration.ofSeconds(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(BufferLeaks::detect);
+        assertThat(Incidents.takeExcept()).isEmpty();
+    }
+
+    private void writeAndStop(Map<String, String> settings, Fault fault) throws Exception {
+        try (EmbeddedServer server = EmbeddedServer.start(directory.resolve("data"), settings)) {
+            Clients clients = new Clients(server.bootstrap());
+            clients.createTopic("written", 1, Map.of());
+            try (Workload writers =
+                    clients.workload("written", 1).producers(1, 100).start()) {
+                writers.awaitProgress();
+                failAWhile(fault);
+                writers.awaitProgress();
+            }
+        }
     }
 
     private void assertEveryFaultOnlyDelays(String lane) throws Exception {

@@ -167,6 +167,7 @@ public final class RetryingObjectStore implements ObjectStore {
     @Override
     public void close() {
         driver.close();
+        retries.close();
     }
 
     private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
