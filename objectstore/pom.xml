@@ -28,14 +28,14 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The test servers, for the system tests. Also built when tests are skipped, because Maven still resolves it. -->
+      <!-- The test servers and faults, for other modules. Also built when tests are skipped, because Maven still resolves it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
             <id>servers</id>
             <goals><goal>test-jar</goal></goals>
-            <configuration><skip>false</skip><includes><include>io/freshet/objectstore/testing/**</include></includes></configuration>
+            <configuration><skip>false</skip><includes><include>io/freshet/objectstore/testing/**</include><include>io/freshet/objectstore/fault/**</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-test-kit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

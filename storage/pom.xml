@@ -17,6 +17,7 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -16,5 +16,6 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-api</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>
