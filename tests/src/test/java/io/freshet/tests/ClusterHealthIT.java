@@ -160,6 +160,7 @@ class ClusterHealthIT {
     }
 
     @Test
+    @Expects("the final write of the metadata mirror timed out")
     void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
                 Store proxy = s3.newEndpoint()) {

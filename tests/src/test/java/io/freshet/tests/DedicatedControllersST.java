@@ -68,6 +68,9 @@ class DedicatedControllersST {
     private final Random random = new Random(SEED);
     private final HttpClient http = HttpClient.newHttpClient();
 
+    /** From the response that showed the last change. Another broker may still report the previous leaders. */
+    private Map<TopicPartition, Integer> leaders = Map.of();
+
     @Test
     void nothingIsLostAndEverythingIsTidiedUpByBrokersThatKeepAPart() throws Exception {
         try (Cluster cluster = Cluster.of(directory.resolve("fleet"), 6)
@@ -91,6 +94,7 @@ class DedicatedControllersST {
                     .start();
             writers.awaitProgress();
             List<Integer> all = cluster.brokerIds();
+            leaders = leaders(admin);
             for (int round = 0; round < 5; round++) {
                 moveSome(admin, all);
                 writers.awaitProgress();
@@ -98,10 +102,9 @@ class DedicatedControllersST {
             int victim = all.get(1);
             List<Integer> others = List.of(all.get(0), all.get(2));
             cluster.kill(victim);
-            await("all partitions are led by others")
+            leaders = await("all partitions are led by others")
                     .atMost(Duration.ofSeconds(90))
-                    .until(() -> leaders(admin).size() == PARTITIONS
-                            && others.containsAll(leaders(admin).values()));
+                    .until(() -> leaders(admin), now -> now.size() == PARTITIONS && others.containsAll(now.values()));
             moveSome(admin, others);
             writers.awaitProgress();
             cluster.start(victim);
@@ -145,7 +148,6 @@ class DedicatedControllersST {
 
     /** Gives a third of the partitions to brokers that did not lead them, and waits until they do. */
     private void moveSome(Admin admin, List<Integer> brokers) throws Exception {
-        Map<TopicPartition, Integer> leaders = leaders(admin);
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
         Map<TopicPartition, Integer> targets = new HashMap<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -159,9 +161,9 @@ class DedicatedControllersST {
             }
         }
         admin.alterPartitionReassignments(moves).all().get(30, TimeUnit.SECONDS);
-        await("partitions are where they were moved to, seed " + SEED)
+        leaders = await("partitions are where they were moved to, seed " + SEED)
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> leaders(admin).entrySet().containsAll(targets.entrySet()));
+                .until(() -> leaders(admin), now -> now.entrySet().containsAll(targets.entrySet()));
     }
 
     private static Map<TopicPartition, Integer> leaders(Admin admin) throws Exception {

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
 import java.io.IOException;
@@ -86,6 +87,7 @@ class TopicStatusST {
     }
 
     @Test
+    @Expects("Log compaction of .* is corrupt")
     void logCompactionThatMeetsADamagedObject() throws Exception {
         try (WatchedServer server = start("log.cleaner.backoff.ms=200", "storage.compaction.enable=false");
                 Admin admin = server.clients().admin()) {

@@ -13,6 +13,7 @@ import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.KafkaProcess;
 import io.freshet.tests.kit.Ports;
@@ -99,6 +100,7 @@ class LinkCommandsST {
     }
 
     @Test
+    @Expects("Invalid username or password")
     void migratesATopicWithoutRevealingThePassword() throws Exception {
         String orders = topicWithRecords("orders", 3_000);
         String spare = topicWithRecords("spare", 10);

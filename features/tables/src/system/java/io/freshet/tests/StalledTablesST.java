@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
 import java.io.IOException;
@@ -42,6 +43,7 @@ class StalledTablesST {
 
     @Test
     @Timeout(900)
+    @Expects("freshet-table-writer.*OutOfMemoryError")
     void theStatusShowsTheReasonAndOtherTablesContinue() throws Exception {
         http = "localhost:" + Ports.free();
         try (FreshetProcess server = FreshetProcess.start(

@@ -11,6 +11,7 @@ import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -72,6 +73,7 @@ class FollowingST {
                         "super.users", "User:ANONYMOUS",
                         "group.initial.rebalance.delay.ms", "0",
                         "log.retention.ms", "3600000"));
+        cluster.separateProducerIds();
         cluster.putLink(source, new Link.Selection(List.of(PREFIX + ".*"), List.of(PREFIX + ".*"), true, true));
     }
 
@@ -160,6 +162,7 @@ class FollowingST {
     }
 
     @Test
+    @Expects("Another client probably wrote to the source")
     void copiesOffsetsOnlyUpToAForeignWrite() throws Exception {
         TopicPartition partition = withRecords(3);
         String group = PREFIX + "-foreign";

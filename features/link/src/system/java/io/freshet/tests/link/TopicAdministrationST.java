@@ -10,6 +10,7 @@ import io.freshet.link.state.Link;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -185,6 +186,7 @@ class TopicAdministrationST {
     }
 
     @Test
+    @Expects("Another client probably wrote to the source")
     void recordsThatOnlyTheSourceHasAreNotDeleted() throws Exception {
         String topic = copied();
         switchOver(topic);

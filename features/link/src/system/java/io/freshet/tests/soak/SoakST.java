@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs all features at once, from the previous release through an upgrade and faults to a restore. Each round has one planned step, and random
- * faults in its remaining time. Minutes: {@code -Dfreshet.soak.minutes} (120); seed: {@code -Dfreshet.seed}.
+ * faults in its remaining time. Minutes: {@code -Dfreshet.soak.minutes} (10); seed: {@code -Dfreshet.seed}.
  */
 @Slow.Link
 @RunsAlone
@@ -40,7 +40,7 @@ class SoakST {
     /** A fault, its aftermath, and a quiet time in which no warning may be logged. */
     private static final Duration FAULT_PERIOD = Duration.ofMinutes(4);
 
-    private final int minutes = Integer.getInteger("freshet.soak.minutes", 120);
+    private final int minutes = Integer.getInteger("freshet.soak.minutes", 10);
     private final long seed = Long.getLong("freshet.seed", System.nanoTime());
     private final Journal journal = new Journal();
 

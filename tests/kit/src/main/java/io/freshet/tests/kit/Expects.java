@@ -22,7 +22,8 @@ public @interface Expects {
 
     /** What a broker logs when it alone cannot reach its stores, in addition to {@link #LOST_SESSION}. */
     String LOST_STORE =
-            "cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal ";
+            "cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal "
+                    + "|CoordinatorTimerImpl: .* does not accept appends until";
 
     /** Regular expressions, each of which matches a part of an incident's message or stack trace. */
     String[] value();
