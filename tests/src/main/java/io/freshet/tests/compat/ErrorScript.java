@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.compat;
 
+import io.freshet.tests.kit.FreshetProcess;
+import io.freshet.tests.kit.Incidents;
+import io.freshet.tests.kit.KafkaProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -10,20 +15,32 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** The cells: requests that must fail in a certain way. Run with a bootstrap address; prints one line for each cell. */
+/** The cells: requests that must fail in a certain way. The results have one line for each cell. */
 public final class ErrorScript {
     private ErrorScript() {}
 
-    /** Argument: host:port. */
+    /** Arguments: Kafka's jars, and a directory for the servers and for the results, {@code kafka.txt} and {@code freshet.txt}. */
     public static void main(String[] arguments) throws Exception {
-        ErrorCells cells = new ErrorCells(arguments[0]);
-        Uuid topicId = prepare(arguments[0]);
+        Path work = Path.of(arguments[1]);
+        KafkaProcess.Setup defaults = new KafkaProcess.Setup(Path.of(arguments[0]), "-Xmx512m", Map.of());
+        try (KafkaProcess kafka = KafkaProcess.start(defaults, work.resolve("kafka"), Map.of());
+                FreshetProcess freshet = FreshetProcess.start(work.resolve("freshet"))) {
+            run(kafka.bootstrap(), work.resolve("kafka.txt"));
+            run(freshet.bootstrap(), work.resolve("freshet.txt"));
+            freshet.stop();
+        }
+        Incidents.requireOnly();
+    }
+
+    private static void run(String bootstrap, Path results) throws Exception {
+        ErrorCells cells = new ErrorCells(bootstrap);
+        Uuid topicId = prepare(bootstrap);
         new ProduceErrors(cells).run();
         new FetchErrors(cells, topicId).run();
         new OffsetErrors(cells).run();
         new TopicErrors(cells).run();
         new GroupErrors(cells).run();
-        cells.lines().forEach(System.out::println);
+        Files.write(results, cells.lines());
     }
 
     /** Makes topics and a group; returns the id of topic t. */
