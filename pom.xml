@@ -391,7 +391,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit}</argLine>
+            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+UseSerialGC</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -127,6 +127,10 @@
           <systemPropertyVariables>
             <freshet.dist>${project.basedir}/../bin/target/freshet-${project.version}/freshet-${project.version}</freshet.dist>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Inherited by the servers and tools that tests start. -->
+            <KAFKA_JVM_PERFORMANCE_OPTS>${test.jit}</KAFKA_JVM_PERFORMANCE_OPTS>
+          </environmentVariables>
         </configuration>
         <!-- Each class runs in exactly one execution, also when it is selected by name. -->
         <executions>
@@ -136,10 +140,6 @@
               <excludedGroups>alone | kerberos</excludedGroups>
               <skipITs>${skip.integration}</skipITs>
               <forkCount>${test.forks}</forkCount>
-              <environmentVariables>
-                <!-- Inherited by the servers and tools that tests start. -->
-                <KAFKA_JVM_PERFORMANCE_OPTS>${test.jit}</KAFKA_JVM_PERFORMANCE_OPTS>
-              </environmentVariables>
             </configuration>
           </execution>
           <execution>
@@ -148,11 +148,6 @@
             <configuration>
               <excludedGroups>!alone</excludedGroups>
               <skipITs>${skip.alone}</skipITs>
-              <!-- Netty reports leaks for the whole JVM, including the payloads of a slot whose request outlives its server. -->
-              <reuseForks>false</reuseForks>
-              <!-- These classes assert time bounds and run heavy loads, so servers keep the JIT compilers of a release. -->
-              <argLine>@{jacoco.agent} ${test.jvm.args}</argLine>
-              <environmentVariables><FRESHET_TOOL_TIER>1</FRESHET_TOOL_TIER></environmentVariables>
             </configuration>
           </execution>
           <execution>

@@ -16,8 +16,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
@@ -41,12 +39,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The rules of ARCHITECTURE.md as checks. Each failure explains its rule. */
 class ArchitectureTest {
-    private static final JavaClasses PRODUCT = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/io/freshet/tests/"))
-            .withImportOption(location -> !location.contains("-tests.jar"))
-            .withImportOption(location -> !location.contains("/io/freshet/table/")) // an alias for a released name
-            .importPackages("io.freshet");
+    private static final JavaClasses PRODUCT = ProductClasses.ALL;
 
     private static final DescribedPredicate<JavaClass> COMMANDS = describe("are commands", ModuleGraph::isCommand);
     private static final DescribedPredicate<JavaClass> ON_DEMAND =

@@ -150,11 +150,9 @@ class ExpressWalST {
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-        Map<String, String> environment = new HashMap<>(Store.CREDENTIALS);
-        environment.put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1");
         return Cluster.of(directory.resolve("cluster"), brokers)
                 .settings(settings)
-                .environment(environment)
+                .environment(Store.CREDENTIALS)
                 .start();
     }
 

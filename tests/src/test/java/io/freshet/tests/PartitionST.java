@@ -37,7 +37,7 @@ class PartitionST {
         Namespaces namespaces = ((Namespaces.Permission.Granted) permission).namespaces();
         Process process = Enclosed.start(
                         namespaces,
-                        List.of("-Xmx512m"),
+                        List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"),
                         PartitionScenarios.class.getName(),
                         List.of(FreshetProcess.distribution().toString(), directory.toString()))
                 .redirectErrorStream(true)

@@ -59,8 +59,7 @@ class RollingUpgradeST {
         ReleasedBuild released = ReleasedBuild.last();
         ClusterPlan plan = Cluster.of(directory.resolve("cluster"), NODES)
                 .distribution(released.distribution())
-                .settings(SETTINGS)
-                .environment(Map.of("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1"));
+                .settings(SETTINGS);
         try (Cluster cluster = plan.formattedBy(released::format).start();
                 LoadedCluster loaded = LoadedCluster.start(cluster, directory.resolve("history.jsonl"))) {
             loaded.awaitProgress("started the released version");

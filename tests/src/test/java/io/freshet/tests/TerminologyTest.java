@@ -4,9 +4,6 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -31,11 +28,9 @@ class TerminologyTest {
 
     @Test
     void namesUseTheStandardTerms() {
-        JavaClasses product = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .withImportOption(location -> !location.contains("/io/freshet/tests/"))
-                .importPackages("io.freshet");
-        assertThat(product.stream().flatMap(TerminologyTest::violations).distinct())
+        assertThat(ProductClasses.ALL.stream()
+                        .flatMap(TerminologyTest::violations)
+                        .distinct())
                 .as("names with a word that the table in CONTRIBUTING.md replaces")
                 .containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
     }

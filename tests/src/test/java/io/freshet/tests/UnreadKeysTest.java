@@ -4,8 +4,6 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.freshet.broker.config.IgnoredKeys;
 import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.TopicDefaults;
@@ -13,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -22,18 +19,12 @@ import org.junit.jupiter.api.Test;
 class UnreadKeysTest {
     @Test
     void everyAcceptedKeyIsReadOrDeclaredAsIgnored() throws IOException {
-        List<String> server = new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages(Stream.concat(
-                                        Stream.of("broker", "server", "metadata", "rpc", "protocol"),
-                                        ModuleGraph.features().stream())
-                                .map(ModuleGraph::packageOf)
-                                .toList())
-                        .stream()
-                        .filter(type -> !ModuleGraph.isCommand(type)
-                                && !ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)))
-                        .map(JavaClass::getName)
-                        .toList();
+        List<String> server = ProductClasses.ALL.stream()
+                .filter(type -> ModuleGraph.moduleOf(type).matches("broker|server|metadata|rpc|protocol|features/.*"))
+                .filter(type ->
+                        !ModuleGraph.isCommand(type) && !ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)))
+                .map(JavaClass::getName)
+                .toList();
         Set<String> constants = ReachableConstants.from(server);
 
         Set<String> unread = new TreeSet<>(KafkaSettings.DEFINITION.names());

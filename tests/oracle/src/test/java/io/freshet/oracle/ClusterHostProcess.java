@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,10 @@ final class ClusterHostProcess {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>(List.of(java.toString()));
         command.addAll(JVM_OPTIONS);
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option ->
+                        option.matches("-XX:(TieredStopAtLevel|ReservedCodeCacheSize)=.*|-Dio.netty.leakDetection.*"))
+                .forEach(command::add);
         command.add("-Djava.security.krb5.conf=" + MiniKdc.configuration());
         // Else the one in Kafka's test jar is found, which cannot be read here.
         command.add("-Dlog4j2.configurationFile="
