@@ -23,9 +23,12 @@ public final class ServerLog {
             // From freshet up --brokers
             "^Node \\d+ exited"));
 
-    /** Kafka's coordinator logs this, also in Kafka, if it moves or stops while it removes the offsets of a deleted topic. */
-    private static final Pattern AS_IN_KAFKA =
-            Pattern.compile("(?s)GroupCoordinator.* deleted topics .*NotCoordinatorException");
+    /**
+     * Kafka's group coordinator logs these, also in Kafka: if it moves or stops while it removes the offsets of a deleted topic, and if it
+     * rejects a late marker of a transaction coordinator that has moved.
+     */
+    private static final Pattern AS_IN_KAFKA = Pattern.compile("(?s)GroupCoordinator.* "
+            + "(deleted topics .*NotCoordinatorException|transaction marker .*TransactionCoordinatorFencedException)");
 
     /** The lines of a stack trace belong to the entry before them. */
     private static final Pattern ENTRY_START =
