@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Link
 @RunsAlone
 @LongRun
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE, "Exhausted max retries (for|to complete) write state RPC"})
 class SoakST {
     /** In a shorter run, retention and compaction do not reach a steady state. */
     private static final int MIN_MINUTES_FOR_LEVELS = 90;

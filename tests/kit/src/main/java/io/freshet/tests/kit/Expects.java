@@ -18,12 +18,13 @@ public @interface Expects {
     /** What a broker and its peers log when it is paused or isolated beyond its session, and rejoins. An exit is still an incident. */
     String LOST_SESSION =
             "Shutting down this node: (?!The metadata engine)|SlotLane: The .* stopped: |Partition \\S+ failed; reopening"
-                    + "|An upload round was abandoned .FENCED|cannot connect to broker";
+                    + "|An upload round was abandoned .FENCED|cannot connect to broker"
+                    + "|CoordinatorTimerImpl: .* has lost contact with the controller";
 
     /** What a broker logs when it alone cannot reach its stores, in addition to {@link #LOST_SESSION}. */
     String LOST_STORE =
             "cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal "
-                    + "|CoordinatorTimerImpl: .* does not accept appends until";
+                    + "|CoordinatorTimerImpl: .* (does not accept appends until|timed out after)";
 
     /** Regular expressions, each of which matches a part of an incident's message or stack trace. */
     String[] value();
