@@ -45,7 +45,7 @@ public final class DirectConnection implements AutoCloseable {
     }
 
     /** Sends a request without waiting. Responses arrive in request order. */
-    RequestHeader send(ApiKeys api, short version, ApiMessage body) throws IOException {
+    public RequestHeader send(ApiKeys api, short version, ApiMessage body) throws IOException {
         RequestHeader header = new RequestHeader(api, version, "direct", ++correlationId);
         ByteBuffer frame = RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
         socket.getOutputStream()
