@@ -108,7 +108,7 @@
 
     <jacoco.agent/>
     <test.heap>1g</test.heap>
-    <!-- Test JVMs exit before the optimizing compiler pays off. -Dtest.jit= runs the tests with the JVM's defaults. -->
+    <!-- Test JVMs exit before the optimizing compiler pays off. -Dtest.jit= runs the tests with both compilers. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- The JUnit tag expression that selects the tier; the profiles below change it. See tests/design/testing.md. -->
     <test.tags>!slow</test.tags>
@@ -396,6 +396,7 @@
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
               <FRESHET_MEMORY_LIMIT>none</FRESHET_MEMORY_LIMIT>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
               <GCE_METADATA_HOST>127.0.0.1:1</GCE_METADATA_HOST>
@@ -406,11 +407,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit}</argLine>
+            <!-- With a growing heap and small regions, each large buffer starts a marking cycle. -->
+            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -Xms${test.heap} -XX:G1HeapRegionSize=8m</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
               <FRESHET_MEMORY_LIMIT>none</FRESHET_MEMORY_LIMIT>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
               <GCE_METADATA_HOST>127.0.0.1:1</GCE_METADATA_HOST>

@@ -39,7 +39,7 @@ run_system() {
 }
 run_soak() {
   tests/clients/install-python.sh && tests/clients/install-python.sh aiokafka &&
-    system_tests SoakST -Dfreshet.soak.minutes="${MINUTES:-120}" -Dtest.forks=1
+    system_tests SoakST -Dfreshet.soak.minutes="${MINUTES:-120}" -Dtest.forks=1 -Dtest.jit=
 }
 run_sources() {
   local release

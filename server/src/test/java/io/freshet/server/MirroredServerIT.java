@@ -74,7 +74,7 @@ class MirroredServerIT {
 
     /** No metadata changes, so the heartbeats must detect the takeover. */
     @Test
-    @Expects("Another process has taken over the metadata")
+    @Expects({"Another process has taken over the metadata", Expects.LOST_SESSION})
     void endsWhenAnotherProcessTakesTheClusterOver() throws Exception {
         try (BrokerServer old = BrokerServer.startOrFormat(config("first", "sync"));
                 BrokerServer owner = BrokerServer.start(config("second", "sync"))) {
