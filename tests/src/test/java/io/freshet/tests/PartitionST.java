@@ -46,7 +46,7 @@ class PartitionST {
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             List<String> summary = output.lines()
                     .peek(System.out::println)
-                    .filter(line -> line.startsWith("broker ") || line.startsWith(PartitionScenarios.FAILURE))
+                    .filter(line -> line.startsWith(PartitionScenarios.FAILURE))
                     .toList();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as("%s", summary).isZero();

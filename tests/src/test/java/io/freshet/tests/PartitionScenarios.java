@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 
 /** The main program of {@link PartitionST}: three brokers that are voters too; exit code 0 if all went as it should. */
@@ -59,6 +60,9 @@ public final class PartitionScenarios implements AutoCloseable {
 
     private final PrivateNetwork network;
     private final ClusterOnS3 cluster;
+
+    /** Checked last, so that a slow machine does not hide other failures. */
+    private final SoftAssertions times = new SoftAssertions();
 
     private PartitionScenarios(PrivateNetwork network, Path directory) throws Exception {
         this.network = network;
@@ -96,6 +100,7 @@ public final class PartitionScenarios implements AutoCloseable {
             all.cutOff("cut from all", lonely, SESSION_MS, () -> all.cutAll(lonely), () -> all.joinAll(lonely));
             all.withoutItsStore(all.otherThanController());
             Incidents.requireOnly(Expects.LOST_SESSION, Expects.LOST_STORE);
+            all.times.assertAll();
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
             System.out.println(FAILURE + e.toString().replaceAll("\\s+", " "));
@@ -197,9 +202,9 @@ public final class PartitionScenarios implements AutoCloseable {
                     rejoinedMs);
             assertThat(late).isZero();
             assertThat(lateAfterHealing).as("it leads these partitions no more").isZero();
-            assertThat(detectedMs).as("detection").isLessThan(maxSilenceMs + DETECTION_MARGIN_MS);
-            assertThat(worstMs - detectedMs).as("takeover").isLessThan(TAKEOVER_BOUND_MS);
-            assertThat(rejoinedMs).as("rejoining").isLessThan(REJOIN_BOUND_MS);
+            times.assertThat(detectedMs).as("detection, %s", how).isLessThan(maxSilenceMs + DETECTION_MARGIN_MS);
+            times.assertThat(worstMs - detectedMs).as("takeover, %s", how).isLessThan(TAKEOVER_BOUND_MS);
+            times.assertThat(rejoinedMs).as("rejoining, %s", how).isLessThan(REJOIN_BOUND_MS);
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();
@@ -309,7 +314,7 @@ public final class PartitionScenarios implements AutoCloseable {
                     "broker %d, cut from the store for 6 s: %d records acknowledged meanwhile, refused with %s; all its"
                             + " partitions took writes %d ms after it was healed%n",
                     victim, meanwhile, probe.rejections(), worstMs);
-            assertThat(worstMs).isLessThan(RESUME_BOUND_MS);
+            times.assertThat(worstMs).as("resuming").isLessThan(RESUME_BOUND_MS);
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();

@@ -166,8 +166,11 @@ public final class RetryingObjectStore implements ObjectStore {
 
     @Override
     public void close() {
-        driver.close();
-        retries.close();
+        try {
+            driver.close();
+        } finally {
+            retries.close();
+        }
     }
 
     private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {

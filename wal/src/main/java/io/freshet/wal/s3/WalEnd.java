@@ -29,6 +29,8 @@ final class WalEnd {
     /** A slot or two are lost to puts that were in flight, or to another recoverer. More mean that the owner is still writing. */
     private static final int LOST_SLOTS_BEFORE_ANNOUNCING = 3;
 
+    private static final int LOOK_AHEAD_SLOTS = 16;
+
     private final int writerId;
     private final ObjectStore main;
     private final SingleStoreSlots source;
@@ -195,7 +197,26 @@ final class WalEnd {
                                         + " store before taking any other action"));
                     }
                     slots.put(slot, stat.get().sizeBytes());
-                    return find(wal, slots, slot);
+                    return lookAhead(wal, slots, slot).thenCompose(added -> find(wal, slots, slot));
                 });
+    }
+
+    /**
+     * Adds the slots that an owner who was still writing has filled after {@code slot}. Trying to fence each of them would take a commit and
+     * two requests, one after another.
+     */
+    private CompletableFuture<Boolean> lookAhead(WalState wal, NavigableMap<Long, Long> slots, long slot) {
+        CompletableFuture<Boolean> allExist = CompletableFuture.completedFuture(true);
+        for (int i = 1; i <= LOOK_AHEAD_SLOTS && lostSlots >= LOST_SLOTS_BEFORE_ANNOUNCING; i++) {
+            long next = slot + i;
+            allExist = allExist.thenCombine(
+                    retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, next))),
+                    (earlierExist, stat) -> {
+                        Optional<ObjectStat> adjacent = stat.filter(found -> earlierExist);
+                        adjacent.ifPresent(found -> slots.put(next, found.sizeBytes()));
+                        return adjacent.isPresent();
+                    });
+        }
+        return allExist;
     }
 }
