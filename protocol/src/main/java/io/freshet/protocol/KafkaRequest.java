@@ -39,6 +39,11 @@ public interface KafkaRequest extends Caller {
      */
     SharedBytes retainedPart(ByteBuffer part);
 
+    /** The account for the records of the response. The front end closes it. */
+    default ResponseMemory.Account responseMemory() {
+        return ResponseMemory.unlimited();
+    }
+
     /** Sends the response. {@link SlicedRecords} in it are released when they are written or the connection closes. */
     void respond(AbstractResponse response);
 

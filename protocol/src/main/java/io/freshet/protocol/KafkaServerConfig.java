@@ -5,7 +5,8 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 
 /** What the front end listens on, what it allows, and how it sets up sockets. */
-public record KafkaServerConfig(List<Listener> listeners, Limits limits, Sockets sockets) {
+public record KafkaServerConfig(
+        List<Listener> listeners, Limits limits, Sockets sockets, ResponseMemory.Limits responses) {
 
     public KafkaServerConfig {
         listeners = List.copyOf(listeners);
@@ -13,15 +14,20 @@ public record KafkaServerConfig(List<Listener> listeners, Limits limits, Sockets
 
     /** Kafka's defaults for {@code listeners}. */
     public static KafkaServerConfig defaults(List<Listener> listeners) {
-        return new KafkaServerConfig(listeners, Limits.defaults(), Sockets.defaults());
+        return new KafkaServerConfig(
+                listeners, Limits.defaults(), Sockets.defaults(), ResponseMemory.Limits.forThisProcess(Long.MAX_VALUE));
     }
 
     public KafkaServerConfig withLimits(Limits limits) {
-        return new KafkaServerConfig(listeners, limits, sockets);
+        return new KafkaServerConfig(listeners, limits, sockets, responses);
+    }
+
+    public KafkaServerConfig withResponses(ResponseMemory.Limits responses) {
+        return new KafkaServerConfig(listeners, limits, sockets, responses);
     }
 
     public KafkaServerConfig withSockets(Sockets sockets) {
-        return new KafkaServerConfig(listeners, limits, sockets);
+        return new KafkaServerConfig(listeners, limits, sockets, responses);
     }
 
     /**

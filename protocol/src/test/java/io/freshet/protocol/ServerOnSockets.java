@@ -48,6 +48,8 @@ abstract class ServerOnSockets {
             assertThat(meters.get("freshet.network.connections").gauge().value())
                     .isZero();
             assertThat(memoryInUse()).isZero();
+            assertThat(meters.get("freshet.network.response.memory").gauge().value())
+                    .isZero();
         }
         pool.shutdownNow();
     }

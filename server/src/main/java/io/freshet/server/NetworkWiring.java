@@ -2,6 +2,7 @@
 package io.freshet.server;
 
 import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.EnabledApis;
@@ -11,6 +12,7 @@ import io.freshet.protocol.KafkaServers;
 import io.freshet.protocol.Listener;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.protocol.ReservedPorts;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.server.lifecycle.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +64,9 @@ record NetworkWiring(ServerConfig config, NodeRuntime runtime) {
     }
 
     static KafkaServerConfig settings(ServerConfig config, List<Listener> listeners) {
-        KafkaServerConfig defaults = KafkaServerConfig.defaults(listeners);
+        KafkaServerConfig defaults = KafkaServerConfig.defaults(listeners)
+                .withResponses(
+                        ResponseMemory.Limits.forThisProcess(config.kafka().getLong(FreshetKeys.CACHE_BLOCK_BYTES)));
         var kafka = config.kafka();
         return defaults.withLimits(defaults.limits()
                         .withMaxFrameBytes(kafka.socketRequestMaxBytes())

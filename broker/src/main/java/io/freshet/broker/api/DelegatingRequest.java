@@ -3,6 +3,7 @@ package io.freshet.broker.api;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.ResponseMemory;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,11 @@ public abstract class DelegatingRequest implements KafkaRequest {
     @Override
     public SharedBytes retainedPart(ByteBuffer part) {
         return delegate.retainedPart(part);
+    }
+
+    @Override
+    public ResponseMemory.Account responseMemory() {
+        return delegate.responseMemory();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
+import io.freshet.protocol.ResponseMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
@@ -99,14 +100,15 @@ public final class FetchHandler implements RequestHandler {
     @Override
     public void handle(KafkaRequest request) {
         FetchRequest body = (FetchRequest) request.body();
+        ResponseMemory.Account memory = request.responseMemory();
         FetchContext context;
         List<PartitionFetch> wanted = new ArrayList<>();
         try {
             boolean isReadCommitted =
                     IsolationLevels.isReadCommitted(body.data().isolationLevel());
             context = contextOf(body); // last, because only a response limits the session's size
-            context.foreachPartition(
-                    (id, data) -> wanted.add(new PartitionFetch(new RequestedPartition(id, data, isReadCommitted))));
+            context.foreachPartition((id, data) ->
+                    wanted.add(new PartitionFetch(new RequestedPartition(id, data, isReadCommitted), memory)));
             // There are no followers, but who claims to be one needs a broker's right, as on Kafka.
             Predicate<String> isReadable = body.isFromFollower()
                     ? topic -> permissions.allows(
@@ -121,7 +123,7 @@ public final class FetchHandler implements RequestHandler {
         }
         int limitBytes = Math.min(body.maxBytes(), maxBytes);
         int waitMs = Math.min(body.maxWait(), MAX_WAIT_MS);
-        FetchLimits limits = new FetchLimits(Math.min(body.minBytes(), limitBytes), limitBytes, waitMs);
+        FetchLimits limits = new FetchLimits(Math.min(body.minBytes(), limitBytes), limitBytes, waitMs, memory);
         waiting.incrementAndGet();
         new PendingFetch(
                         wanted,

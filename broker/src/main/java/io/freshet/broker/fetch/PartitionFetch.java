@@ -4,6 +4,7 @@ package io.freshet.broker.fetch;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.protocol.SlicedRecords;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamLog.StreamRead;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionFetch {
     private final RequestedPartition wanted;
+    private final ResponseMemory.Account memory;
     private final List<SharedBytes> slices = new ArrayList<>();
     private @Nullable FetchSource source;
     private Errors error = Errors.NONE;
@@ -35,7 +37,8 @@ final class PartitionFetch {
     private int lateBytes;
     private boolean isFull;
 
-    PartitionFetch(RequestedPartition wanted) {
+    PartitionFetch(RequestedPartition wanted, ResponseMemory.Account memory) {
+        this.memory = memory;
         this.wanted = wanted;
         this.nextOffset = wanted.fetch().fetchOffset;
     }
@@ -178,11 +181,12 @@ final class PartitionFetch {
             local.beforeFirstRead();
         }
         StreamRead read = local.readCached(nextOffset, Math.min(wanted.fetch().maxBytes - sizeBytes, budgetBytes));
+        int before = sizeBytes;
         // A cache miss does not show that the partition is full.
         if (!read.batches().isEmpty()) {
             take(read, null, false);
         }
-        return read.sizeBytes();
+        return sizeBytes - before;
     }
 
     /** Like {@link #take}, for a read that did not complete immediately because its data was not in memory. */
@@ -204,9 +208,13 @@ final class PartitionFetch {
         } else if (read.batches().isEmpty()) {
             isFull = !minOneBatch;
         } else {
-            slices.addAll(read.batches());
-            sizeBytes += read.sizeBytes();
-            nextOffset = read.endOffset();
+            int readBytes = read.sizeBytes();
+            if (slices.addAll(memory.keep(read.batches(), readBytes))) {
+                sizeBytes += readBytes;
+                nextOffset = read.endOffset();
+            } else {
+                isFull = true;
+            }
         }
     }
 

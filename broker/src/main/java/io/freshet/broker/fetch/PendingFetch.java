@@ -3,6 +3,7 @@ package io.freshet.broker.fetch;
 
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class PendingFetch implements FetchSource.Listener {
     /** How much longer an empty fetch waits for records that exist but are still being loaded from another broker. */
     static final int MAX_LOAD_WAIT_MS = 1_000;
+
+    /** Delays a response that is empty for lack of memory, because its client retries at once. */
+    private static final int DENIED_PAUSE_MS = 100;
 
     private final List<PartitionFetch> partitions;
     private final Function<RequestedPartition, LocalSource> local;
@@ -65,7 +69,11 @@ final class PendingFetch implements FetchSource.Listener {
      * @param maxBytes the maximum response size, unless a single batch is larger
      * @param maxWaitMs the maximum wait
      */
-    record FetchLimits(int minBytes, int maxBytes, int maxWaitMs) {}
+    record FetchLimits(int minBytes, int maxBytes, int maxWaitMs, ResponseMemory.Account memory) {
+        int currentMaxBytes() {
+            return Math.min(maxBytes, memory.maxBytes());
+        }
+    }
 
     List<PartitionFetch> partitions() {
         return partitions;
@@ -118,8 +126,8 @@ final class PendingFetch implements FetchSource.Listener {
     private boolean readOn() {
         lateReads = null;
         bytesBeforePass = sizeBytes();
-        int budgetBytes = limits.maxBytes() - bytesBeforePass;
-        boolean isFirst = budgetBytes == limits.maxBytes();
+        int budgetBytes = limits.currentMaxBytes() - bytesBeforePass;
+        boolean isFirst = bytesBeforePass == 0;
         List<PartitionFetch> pass = nextPass;
         nextPass = partitions;
         for (PartitionFetch partition : pass) {
@@ -148,7 +156,9 @@ final class PendingFetch implements FetchSource.Listener {
         LateReads late = lateReads != null ? lateReads : new LateReads(scheduler, () -> sizeBytes() > 0, this::finish);
         lateReads = late;
         late.add();
+        limits.memory().expect(roomBytes);
         read.whenComplete((bytes, failure) -> {
+            limits.memory().expect(-roomBytes);
             if (late.complete(partition, bytes, failure, minOneBatch) && wantsAnotherPass()) {
                 run();
             }
@@ -172,11 +182,12 @@ final class PendingFetch implements FetchSource.Listener {
 
     /** A replay continues with another pass. That pass is scheduled, so that the event loop first serves its other connections. */
     private void fillOrFinish() {
-        FetchPlan.fill(partitions, sizeBytes(), limits.maxBytes());
+        int maxBytes = limits.currentMaxBytes();
+        FetchPlan.fill(partitions, sizeBytes(), maxBytes);
         int sizeBytes = sizeBytes();
         nextPass = mustRespond || sizeBytes == bytesBeforePass
                 ? List.of()
-                : FetchPlan.worthWaitingFor(partitions, sizeBytes, limits.maxBytes());
+                : FetchPlan.worthWaitingFor(partitions, sizeBytes, maxBytes);
         if (nextPass.isEmpty()) {
             finish();
             return;
@@ -239,7 +250,7 @@ final class PendingFetch implements FetchSource.Listener {
             }
             sum += partition.sizeBytes();
         }
-        return sum >= limits.minBytes();
+        return sum >= limits.minBytes() || (sum > 0 && limits.memory().isScarce());
     }
 
     /** Signals that arrive from here on are counted; the pass that follows sees what came before. */
@@ -261,6 +272,10 @@ final class PendingFetch implements FetchSource.Listener {
         }
         if (hasLostOne) {
             partitions.forEach(partition -> partition.reopen(local));
+        }
+        if (limits.memory().wasDenied() && sizeBytes() == 0) {
+            scheduler.schedule(DENIED_PAUSE_MS, () -> eventLoop.execute(() -> whenReady.accept(this)));
+            return;
         }
         CompletableFuture<?>[] prepared =
                 partitions.stream().map(PartitionFetch::prepareResponse).toArray(CompletableFuture<?>[]::new);

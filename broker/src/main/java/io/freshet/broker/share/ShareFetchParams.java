@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
+import io.freshet.protocol.ResponseMemory;
 import java.util.Optional;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.server.storage.log.FetchIsolation;
@@ -11,8 +12,15 @@ final class ShareFetchParams extends FetchParams {
     private static final long NO_REPLICA_EPOCH = -1;
 
     private final int maxRecords;
+    private final ResponseMemory.Account memory;
 
-    ShareFetchParams(int waitMs, int minBytes, int maxBytes, int maxRecords, FetchIsolation isolation) {
+    ShareFetchParams(
+            int waitMs,
+            int minBytes,
+            int maxBytes,
+            int maxRecords,
+            FetchIsolation isolation,
+            ResponseMemory.Account memory) {
         super(
                 FetchRequest.CONSUMER_REPLICA_ID,
                 NO_REPLICA_EPOCH,
@@ -23,6 +31,11 @@ final class ShareFetchParams extends FetchParams {
                 Optional.empty(),
                 true);
         this.maxRecords = maxRecords;
+        this.memory = memory;
+    }
+
+    static ResponseMemory.Account memory(FetchParams params) {
+        return params instanceof ShareFetchParams share ? share.memory : ResponseMemory.unlimited();
     }
 
     /** How many records are worth reading. A fetch that waits for a least number of bytes has to see all that there are. */

@@ -199,7 +199,8 @@ final class ShareFetches {
                 data.minBytes(),
                 Math.min(data.maxBytes(), maxBytes),
                 data.maxRecords(),
-                isolationOf(data.groupId()));
+                isolationOf(data.groupId()),
+                request.responseMemory());
         return partitions
                 .manager()
                 .fetchMessages(

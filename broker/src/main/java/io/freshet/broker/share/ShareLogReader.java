@@ -7,6 +7,7 @@ import io.freshet.broker.partition.HeaderCountGuard;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.nio.ByteBuffer;
@@ -76,12 +77,16 @@ final class ShareLogReader implements LogReader {
         CompletableFuture<LinkedHashMap<TopicIdPartition, LogReadResult>> all =
                 CompletableFuture.completedFuture(new LinkedHashMap<>());
         Budget budget = new Budget(ShareFetchParams.recordsToRead(params));
+        ResponseMemory.Account memory = ShareFetchParams.memory(params);
+        int roomBytes = memory.maxBytes();
+        int expectedBytes = Math.max(0, Math.min(roomBytes, params.maxBytes));
+        memory.expect(expectedBytes);
         for (TopicIdPartition id : wanted) {
 
             CompletableFuture<LogReadResult> one = read(
                             id,
                             offsets.getOrDefault(id, 0L),
-                            maxBytes.getOrDefault(id, params.maxBytes),
+                            Math.min(maxBytes.getOrDefault(id, params.maxBytes), roomBytes / wanted.size()),
                             params.isolation,
                             budget)
                     .exceptionally(failure -> new LogReadResult(KafkaErrors.recordCodeOf(failure)));
@@ -90,7 +95,7 @@ final class ShareLogReader implements LogReader {
                 return results;
             });
         }
-        return all;
+        return all.whenComplete((results, failure) -> memory.expect(-expectedBytes));
     }
 
     private record Limits(long offsets, int maxBytes, boolean minOneBatch) {}

@@ -4,6 +4,7 @@ package io.freshet.broker.fetch;
 import io.freshet.broker.fetch.PendingFetch.FetchLimits;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.nio.ByteBuffer;
@@ -53,14 +54,14 @@ class PendingFetchLincheckTest {
         private volatile int sentBytes;
 
         void run(int minBytes, boolean expires) {
-            PartitionFetch partition = new PartitionFetch(WANTED);
+            PartitionFetch partition = new PartitionFetch(WANTED, ResponseMemory.unlimited());
             partition.open(topic -> true, wanted -> this);
             PendingFetch fetch = new PendingFetch(
                     List.of(partition),
                     wanted -> {
                         throw new AssertionError("the partition has not moved");
                     },
-                    new FetchLimits(minBytes, 100, 500),
+                    new FetchLimits(minBytes, 100, 500, ResponseMemory.unlimited()),
                     (delayMs, task) -> {
                         if (expires) {
                             fork(task);

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 /**
  * Memory that several {@link SharedBytes} share and that is freed as a whole: a small slice that is kept keeps all of it. A
  * budget charges it once, with its first holder, until its last holder is gone. Holders are counted twice: all of them, and
- * those that cannot be evicted yet. One budget per memory. Safe for use by many threads.
+ * those that cannot be evicted yet. Responses have their own budget and count. Safe for use by many threads.
  */
 public final class BackingMemory {
     private static final AtomicIntegerFieldUpdater<BackingMemory> HOLDERS =
@@ -14,7 +14,13 @@ public final class BackingMemory {
     private static final AtomicIntegerFieldUpdater<BackingMemory> FIXED =
             AtomicIntegerFieldUpdater.newUpdater(BackingMemory.class, "fixedHolders");
 
+    private static final AtomicIntegerFieldUpdater<BackingMemory> PINS =
+            AtomicIntegerFieldUpdater.newUpdater(BackingMemory.class, "pins");
+
     private final int sizeBytes;
+
+    @SuppressWarnings("unused") // by its updater
+    private volatile int pins;
 
     @SuppressWarnings("unused") // by its updater
     private volatile int holders;
@@ -49,6 +55,15 @@ public final class BackingMemory {
     /** One holder may be evicted from now on; the bytes that are not fixed any more. */
     public int unfix() {
         return ended(FIXED.decrementAndGet(this));
+    }
+
+    /** As {@link #hold}, for a response. */
+    public int pin() {
+        return PINS.getAndIncrement(this) == 0 ? sizeBytes : 0;
+    }
+
+    public int unpin() {
+        return ended(PINS.decrementAndGet(this));
     }
 
     private int ended(int left) {

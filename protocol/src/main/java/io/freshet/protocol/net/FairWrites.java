@@ -2,6 +2,7 @@
 package io.freshet.protocol.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -27,6 +28,7 @@ final class FairWrites extends ChannelDuplexHandler {
     private final int highWaterBytes;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long waitingBytes;
+    private volatile long publishedWaitingBytes;
     private int flushable;
     private boolean isTurnRunning;
 
@@ -100,7 +102,14 @@ final class FairWrites extends ChannelDuplexHandler {
         }
     }
 
+    /** About how much the socket has not accepted yet. Any thread. */
+    long unsentBytes(Channel channel) {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        return unsent == null ? 0 : publishedWaitingBytes + unsent.totalPendingWriteBytes();
+    }
+
     private void updateWritability(ChannelHandlerContext ctx) {
+        publishedWaitingBytes = waitingBytes;
         ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
         boolean isWritable = waitingBytes <= highWaterBytes;
         if (unsent != null && unsent.getUserDefinedWritability(WRITABILITY_INDEX) != isWritable) {

@@ -3,6 +3,7 @@ package io.freshet.protocol.net;
 
 import io.freshet.common.runtime.TaskBatch;
 import io.freshet.protocol.ConnectedClient;
+import io.freshet.protocol.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -44,6 +46,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final String id;
     private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order = new RequestOrder();
+    private final AtomicLong writtenBytes = new AtomicLong();
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -160,6 +163,26 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                         "stalled",
                         "the client sent " + received + " of " + grant.bytes()
                                 + " bytes of a request and is sending too slowly while other requests are waiting for memory");
+            }
+        });
+    }
+
+    ResponseMemory.Account openAccount() {
+        return parts.responses().open();
+    }
+
+    /** The size of all responses that were passed to the channel. Any thread. */
+    long writtenBytes() {
+        return writtenBytes.get();
+    }
+
+    /** Closes the connection, which frees its unsent responses. Any thread. */
+    void evictResponses() {
+        execute(() -> {
+            if (!closed) {
+                reject(
+                        "stalled",
+                        "the client is not reading its responses, and other clients need their memory. A consumer reconnects and fetches the records again; lower its fetch.max.bytes to avoid that");
             }
         });
     }
@@ -372,7 +395,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         try {
             request.outgoing = response == null
                     ? List.of()
-                    : ResponseBytes.of(request.context().buildResponseSend(response), channel.alloc());
+                    : ResponseBytes.of(
+                            request.context().buildResponseSend(response), channel.alloc(), request.responseMemory());
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("Failed to write the response to {} from {}", request.header(), id, e);
             request.releaseRecords();
@@ -416,6 +440,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         ChannelPromise done = channel.newPromise();
         long sentBytes = bytes;
+        writtenBytes.addAndGet(bytes);
         unsentResponses++;
         done.addListener(future -> {
             unsentResponses--;

@@ -19,6 +19,7 @@ import io.freshet.protocol.ListenerSecurity.Peer;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.protocol.RequestTimes;
 import io.freshet.protocol.ReservedPorts;
+import io.freshet.protocol.ResponseMemory;
 import io.freshet.protocol.SaslMechanisms;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
@@ -75,7 +76,7 @@ public final class NettyKafkaServer implements KafkaServer {
     private final ServerParts parts;
     private final ExecutorService handshakes;
     private final EventLoopGroup eventLoops;
-    private final Scheduler.Cancellable stallChecks;
+    private final List<Scheduler.Cancellable> stallChecks;
     private final boolean epoll;
     private final List<Channel> listeners = new ArrayList<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
@@ -94,8 +95,12 @@ public final class NettyKafkaServer implements KafkaServer {
         ThreadFactory factory = Threads.factory("freshet-network");
         this.eventLoops =
                 new FairEventLoops(threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        this.stallChecks = schedulerOn(eventLoops.next())
-                .scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock()));
+        Scheduler checks = schedulerOn(eventLoops.next());
+        this.stallChecks = List.of(
+                checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock())),
+                checks.scheduleRepeatedly(
+                        StalledResponses.CHECK_MS, new StalledResponses(parts.responses(), connections)));
+        parts.metrics().measure(parts.responses());
         LoopIdleness idleness = new LoopIdleness(threads, parts.clock());
         parts.metrics().measureIdleness(idleness);
         int number = 0;
@@ -141,6 +146,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         apis,
                         memory,
                         RequestHeap.of(Runtime.getRuntime().maxMemory(), clock),
+                        new ResponseMemory(config.responses()),
                         counts,
                         new ConnectionRates(),
                         new FailedAuthentications(),
@@ -213,7 +219,7 @@ public final class NettyKafkaServer implements KafkaServer {
                     timeoutMs);
         }
         connections.close().awaitUninterruptibly(timeoutMs);
-        stallChecks.cancel();
+        stallChecks.forEach(Scheduler.Cancellable::cancel);
         eventLoops.shutdownGracefully(0, timeoutMs, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * timeoutMs);
         Threads.stop(handshakes, Duration.ofMillis(timeoutMs));
         Threads.stop(parts.heap().workers(), Duration.ofMillis(timeoutMs));

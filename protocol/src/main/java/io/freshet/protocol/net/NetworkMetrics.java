@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.RequestTimes;
 import io.freshet.protocol.RequestTimes.Phase;
+import io.freshet.protocol.ResponseMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -83,6 +84,13 @@ final class NetworkMetrics {
         Gauge.builder("freshet.network.listener.connections", connections, counts -> counts.open(listener))
                 .tag("listener", listener)
                 .description("Open connections by listener")
+                .register(meters);
+    }
+
+    void measure(ResponseMemory responses) {
+        Gauge.builder("freshet.network.response.memory", responses, ResponseMemory::usedBytes)
+                .baseUnit("bytes")
+                .description("Memory that unsent responses keep alive")
                 .register(meters);
     }
 

@@ -3,6 +3,7 @@ package io.freshet.protocol.net;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ final class PendingRequest implements KafkaRequest {
     private final Frame frame;
     private final RequestMemory.@Nullable Grant heap;
     private final long receivedNanos;
+    private final ResponseMemory.Account responseMemory;
     private final AtomicBoolean responded = new AtomicBoolean();
 
     /**
@@ -59,12 +61,18 @@ final class PendingRequest implements KafkaRequest {
         this.body = body;
         this.frame = frame;
         this.heap = heap;
+        this.responseMemory = connection.openAccount();
         this.receivedNanos = receivedNanos;
     }
 
     @Override
     public RequestContext context() {
         return context;
+    }
+
+    @Override
+    public ResponseMemory.Account responseMemory() {
+        return responseMemory;
     }
 
     boolean isFetch() {
@@ -85,6 +93,7 @@ final class PendingRequest implements KafkaRequest {
         frame.release();
         if (outgoing == null || outgoing.isEmpty()) {
             releaseHeap();
+            responseMemory.close();
         }
     }
 
@@ -116,6 +125,7 @@ final class PendingRequest implements KafkaRequest {
             ResponseRecords.release(response);
             response = null;
             releaseHeap();
+            responseMemory.close();
         }
     }
 

@@ -17,6 +17,11 @@ public final class PooledBytes implements SharedBytes {
         this.sizeBytes = sizeBytes;
     }
 
+    /** Includes the allocator's rounding. */
+    public int allocatedBytes() {
+        return Frame.pooledBytes(sizeBytes);
+    }
+
     @Override
     public ByteBuffer view() {
         return buffer.nioBuffer(0, sizeBytes);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.protocol.net;
 
+import io.freshet.protocol.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -20,11 +21,12 @@ import org.apache.kafka.common.network.TransferableChannel;
 final class ResponseBytes implements TransferableChannel {
     private final List<ByteBuffer> collected = new ArrayList<>();
     private long sizeBytes;
+    private long copiedBytes;
 
     private ResponseBytes() {}
 
     /** The bytes of {@code send}, in order, to be released by the caller; direct memory stays owned by the response. */
-    static List<ByteBuf> of(Send send, ByteBufAllocator allocator) throws IOException {
+    static List<ByteBuf> of(Send send, ByteBufAllocator allocator, ResponseMemory.Account account) throws IOException {
         ResponseBytes channel = new ResponseBytes();
         while (!send.completed()) {
             send.writeTo(channel);
@@ -32,6 +34,9 @@ final class ResponseBytes implements TransferableChannel {
         if (channel.sizeBytes != send.size()) {
             throw new IllegalStateException(
                     "A response of " + send.size() + " bytes was written as " + channel.sizeBytes);
+        }
+        if (channel.copiedBytes > ResponseMemory.SMALL_BYTES) {
+            account.charge(2 * channel.copiedBytes); // the copy, and the objects on the heap
         }
         return channel.toBuffers(allocator);
     }
@@ -90,6 +95,7 @@ final class ResponseBytes implements TransferableChannel {
             collected.add(source.slice());
             source.position(source.limit());
             sizeBytes += taken;
+            copiedBytes += source.isDirect() ? 0 : taken;
         }
         return taken;
     }

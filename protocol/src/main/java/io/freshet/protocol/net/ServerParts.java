@@ -6,6 +6,7 @@ import io.freshet.common.runtime.LogLimiter;
 import io.freshet.protocol.EnabledApis;
 import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.RequestHandler;
+import io.freshet.protocol.ResponseMemory;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ record ServerParts(
         EnabledApis apis,
         RequestMemory memory,
         RequestHeap heap,
+        ResponseMemory responses,
         ConnectionCounts counts,
         ConnectionRates rates,
         FailedAuthentications failedAuthentications,

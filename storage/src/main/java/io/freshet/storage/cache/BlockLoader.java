@@ -154,11 +154,19 @@ final class BlockLoader {
         while (extent == null && !arena.isGrowing() && tries-- > 0 && blocks.evict(bytes, isDemand)) {
             extent = arena.tryAllocate(padding + bytes);
         }
+        if (extent == null && isDemand && load.size() == 1 && isFragmented()) {
+            return new Memory(null, 0, ByteBuffer.allocate(bytes), this::pump);
+        }
         if (extent == null) {
             giveBack(bytes, !isDemand);
             return null;
         }
         return new Memory(extent, padding, extent.view().slice(padding, bytes), this::pump);
+    }
+
+    /** Unsent responses hold at most a quarter of the cache, but their blocks can leave no gap that is large enough. */
+    private boolean isFragmented() {
+        return !arena.isGrowing() && arena.usedBytes() <= config.capacityBytes() / 3;
     }
 
     /** A large load has the same offset in its first page as in the object, so that a file store can read it without a copy. */

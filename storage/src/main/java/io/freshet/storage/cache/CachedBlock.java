@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.storage.cache;
 
+import io.freshet.common.buffer.BackingMemory;
 import io.freshet.common.buffer.SharedBytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,21 +12,26 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class CachedBlock implements SharedBytes {
     private final ByteBuffer memory;
-    private final int weightBytes;
+    private final BackingMemory pages;
     private final Runnable free;
     private final Runnable onReaderRelease;
     private final AtomicInteger references = new AtomicInteger(1);
 
     CachedBlock(ByteBuffer memory, int weightBytes, Runnable free, Runnable onReaderRelease) {
         this.memory = memory;
-        this.weightBytes = weightBytes;
+        this.pages = new BackingMemory(weightBytes);
         this.free = free;
         this.onReaderRelease = onReaderRelease;
     }
 
     /** Bytes of the pages that this block touches. */
     int weightBytes() {
-        return weightBytes;
+        return pages.sizeBytes();
+    }
+
+    @Override
+    public BackingMemory backing() {
+        return pages;
     }
 
     @Override
