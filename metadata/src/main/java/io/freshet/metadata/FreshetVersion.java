@@ -54,8 +54,14 @@ public final class FreshetVersion {
     /** Deleted topics and records that can be restored. */
     public static final short UNDO = SCALE;
 
+    /** Objects whose index is divided into pages. */
+    public static final short PAGED_INDEXES = 6;
+
+    /** Log start offsets beyond the uploaded records, and purges that start an erasure. */
+    public static final short ERASURE = PAGED_INDEXES;
+
     /** What this version knows. */
-    public static final Range SUPPORTED = new Range(SINGLE, SCALE);
+    public static final Range SUPPORTED = new Range(SINGLE, PAGED_INDEXES);
 
     /** Levels from {@code oldest} to {@code newest}, both included. */
     public record Range(short oldest, short newest) {

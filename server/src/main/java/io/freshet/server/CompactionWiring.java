@@ -7,6 +7,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.retention.Retention;
 import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
@@ -18,6 +19,7 @@ import io.freshet.storage.StreamStorage;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionParts;
 import io.freshet.storage.compact.CompactionService;
+import io.freshet.storage.compact.Eraser;
 import io.freshet.storage.compact.LedStream;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -30,13 +32,10 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts log compaction and object compaction of the partitions that this broker leads, each on a thread of its own. */
+/** Starts log compaction, object compaction and erasure for the partitions that this broker leads, each on its own threads. */
 record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around) {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionWiring.class);
     private static final int QUEUE = 4096;
-
-    /** A merged segment may always span this fraction of the retention time, so that a short segment.ms does not prevent merges. */
-    private static final int MAX_SEGMENTS_PER_RETENTION = 8;
 
     /** The opened parts of this broker that compaction reads and writes. */
     record Around(
@@ -48,6 +47,13 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
             AbstractConfig liveValues,
             OpenedParts opened) {
         Predicate<Partition> isBeingCleaned = startCleaning(partitions, topicConfigs, liveValues, opened);
+        opened.add(
+                "erasure",
+                new Eraser(
+                        compactionConfig(),
+                        config.kafka().getLong(FreshetKeys.STORAGE_ERASURE_DEADLINE_MS),
+                        parts("freshet-erasure", 1, around.streams::isOverloaded, opened),
+                        new BrokerErasureScope(around.metadata, config.nodeId(), partitions, isBeingCleaned)));
         boolean isEnabled = config.kafka().getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE);
         if (!isEnabled) {
             LOG.warn(
@@ -56,7 +62,8 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
                     FreshetKeys.STORAGE_COMPACTION_ENABLE);
         }
         // A disabled service still counts its backlog.
-        CompactionParts parts = parts("freshet-compaction", () -> !isEnabled || around.streams.isOverloaded(), opened);
+        CompactionParts parts =
+                parts("freshet-compaction", 1, () -> !isEnabled || around.streams.isOverloaded(), opened);
         opened.add(
                 "object compaction",
                 new CompactionService(
@@ -81,7 +88,11 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
         }
         LogCleaner cleaning = new LogCleaner(
                 () -> CleaningConfig.of(new CleanerConfig(liveValues)),
-                parts("freshet-cleaning", around.streams::isOverloaded, opened),
+                parts(
+                        "freshet-cleaning",
+                        Runtime.getRuntime().availableProcessors() + 1,
+                        around.streams::isOverloaded,
+                        opened),
                 partitions::open,
                 topicConfigs,
                 around.guard,
@@ -91,19 +102,16 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
     }
 
     private static LedStream led(Partition partition, LogConfig topic, BooleanSupplier isBeingCleaned) {
-        long maxSpanMs = topic.delete && topic.retentionMs >= 0
-                ? Math.max(Math.min(topic.segmentMs, topic.retentionMs), topic.retentionMs / MAX_SEGMENTS_PER_RETENTION)
-                : Long.MAX_VALUE;
         return new LedStream(
                 partition.streamId(),
                 partition.logStartOffset(),
                 partition.committedEndOffset(),
-                maxSpanMs,
+                Retention.maxDelayMs(topic),
                 isBeingCleaned);
     }
 
-    private CompactionParts parts(String threadName, BooleanSupplier isPaused, OpenedParts opened) {
-        ExecutorService thread = Threads.pool(threadName, 1, QUEUE);
+    private CompactionParts parts(String threadName, int threads, BooleanSupplier isPaused, OpenedParts opened) {
+        ExecutorService thread = Threads.pool(threadName, threads, QUEUE);
         opened.add(threadName + " thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
         return new CompactionParts(
                 around.store,

@@ -170,7 +170,9 @@ public final class StorageWiring {
                         blocks,
                         runtime.clock(),
                         kafka.getLong(FreshetKeys.CACHE_READ_AHEAD_BYTES),
-                        pace));
+                        pace,
+                        metadata::isInternal,
+                        kafka.getInt(FreshetKeys.STORAGE_BLOCK_BYTES)));
         ExecutorService uploads = Threads.pool("freshet-upload", uploadThreads(), UPLOAD_QUEUE);
         opened.add("upload threads", () -> Threads.stop(uploads, Duration.ofSeconds(10)));
         StorageParts parts = new StorageParts(

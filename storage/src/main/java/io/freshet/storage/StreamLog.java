@@ -118,6 +118,16 @@ public interface StreamLog {
      */
     CompletableFuture<Void> trim(long newStartOffset);
 
+    /** Whether a {@link #trim} to this offset would first have to upload the records of all streams. */
+    default boolean trimNeedsUpload(long newStartOffset) {
+        return newStartOffset > committedEndOffset();
+    }
+
+    /** Trims toward {@code offset} as far as that needs no request to the object store, which leaves at least the last segment. */
+    default CompletableFuture<Void> trimOlderSegments(long offset) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Up to {@code limit} committed segments in offset order, from the one that contains {@code offset} (or the first after it) on. */
     List<StreamSegment> segments(long offset, int limit);
 

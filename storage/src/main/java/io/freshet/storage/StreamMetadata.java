@@ -38,6 +38,16 @@ public interface StreamMetadata {
         return false;
     }
 
+    /** Whether all nodes can read objects with a paged index. */
+    default boolean allowsPagedIndexes() {
+        return false;
+    }
+
+    /** Whether the stream belongs to a coordinator's topic. */
+    default boolean isInternal(long streamId) {
+        return false;
+    }
+
     /** Up to {@code limit} segments in offset order, from the one that holds {@code offset} (or the first after it) on. */
     List<StreamSegment> segments(long streamId, long offset, int limit);
 

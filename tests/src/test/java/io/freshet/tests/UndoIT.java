@@ -63,17 +63,18 @@ class UndoIT {
         cluster = new EmbeddedCluster(
                 directory,
                 2,
-                Map.of(
-                        "group.share.min.heartbeat.interval.ms", "100",
-                        "group.share.heartbeat.interval.ms", "100",
-                        "auto.create.topics.enable", "false",
-                        "balance.enabled", "false",
-                        "broker.session.timeout.ms", "15000",
-                        "wal.capacity.bytes", "25165824",
-                        "storage.upload.interval.ms", "3600000",
-                        "storage.delete.grace.ms", "0",
-                        "log.initial.task.delay.ms", "0",
-                        "log.retention.check.interval.ms", "200"));
+                Map.ofEntries(
+                        Map.entry("group.share.min.heartbeat.interval.ms", "100"),
+                        Map.entry("group.share.heartbeat.interval.ms", "100"),
+                        Map.entry("auto.create.topics.enable", "false"),
+                        Map.entry("balance.enabled", "false"),
+                        Map.entry("broker.session.timeout.ms", "15000"),
+                        Map.entry("wal.capacity.bytes", "25165824"),
+                        Map.entry("storage.upload.interval.ms", "3600000"),
+                        Map.entry("storage.delete.grace.ms", "0"),
+                        Map.entry("storage.compaction.interval.ms", "500"),
+                        Map.entry("log.initial.task.delay.ms", "0"),
+                        Map.entry("log.retention.check.interval.ms", "200")));
         clients = new Clients(cluster.bootstrap());
         admin = cluster.admin;
     }
@@ -236,6 +237,7 @@ class UndoIT {
             } else {
                 deleteRecords(topic, 5);
             }
+            upload();
             assertThat(isStored("secret of " + topic)).isTrue();
 
             run(UndoCommands.PURGE, topic);
@@ -296,13 +298,13 @@ class UndoIT {
         }
     }
 
-    /** Deleting records uploads everything that their leader has. */
+    /** Deleting a topic uploads everything that its leader has. */
     private static void upload() throws Exception {
         for (int broker = 1; broker <= 2; broker++) {
             String topic = "upload-" + Uuid.randomUuid();
             cluster.createTopic(topic, 1, broker);
             produce(topic, "filler", 0, 1, now());
-            deleteRecords(topic, 1);
+            delete(topic);
         }
     }
 

@@ -47,6 +47,7 @@ final class DynamicKeys {
             "log.cleaner.dedupe.buffer.size",
             "log.cleaner.io.buffer.load.factor",
             "log.cleaner.io.max.bytes.per.second",
+            "log.cleaner.threads",
             "max.connection.creation.rate",
             "max.connections",
             "max.connections.per.ip",

@@ -2,8 +2,10 @@
 package io.freshet.broker.cleaning;
 
 import io.freshet.broker.partition.CleanablePartition;
+import io.freshet.broker.retention.Retention;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
+import io.freshet.storage.compact.SegmentGroup;
 import io.freshet.storage.compact.StreamRewriter;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -23,6 +25,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  */
 final class CleaningPass {
     private static final long MAX_GROUP_BYTES = 256L << 20;
+
+    /** A segment of this size is not merged with others, so that it need not be written again unless it changes. */
+    private static final long LARGE_BYTES = 48L << 20;
 
     private final CleaningConfig config;
     private final StreamRewriter rewriter;
@@ -114,6 +119,19 @@ final class CleaningPass {
         long groupEnd = group.get(group.size() - 1).endOffset();
         boolean isLast = !groups.hasNext();
         batches.begin(group.get(0).startOffset(), groupEnd, isLast ? cleanedEnd : 0);
+        if (group.size() > 1 || isLast) {
+            return rewriteGroup(group, groups, batches, cleanedEnd);
+        }
+        return rewriter.scan(group, batches)
+                .thenComposeAsync(
+                        nothing -> batches.hasFoundChange()
+                                ? rewriteGroup(group, groups, batches, cleanedEnd)
+                                : rewriteGroups(groups, batches, cleanedEnd),
+                        executor);
+    }
+
+    private CompletableFuture<Optional<Long>> rewriteGroup(
+            List<StreamSegment> group, Iterator<List<StreamSegment>> groups, CleanedBatches batches, long cleanedEnd) {
         return rewriter.rewrite(group, batches)
                 .thenComposeAsync(
                         isReplaced -> {
@@ -121,8 +139,9 @@ final class CleaningPass {
                                 meters.rejected.increment();
                                 return CompletableFuture.completedFuture(Optional.empty());
                             }
-                            partition.segmentsReplaced(groupEnd);
-                            if (!isLast) {
+                            partition.segmentsReplaced(
+                                    group.get(group.size() - 1).endOffset());
+                            if (groups.hasNext()) {
                                 return rewriteGroups(groups, batches, cleanedEnd);
                             }
                             partition.cleaned(cleanedEnd);
@@ -133,18 +152,25 @@ final class CleaningPass {
     }
 
     /** Each group becomes one segment of one object. */
-    private static List<List<StreamSegment>> groups(List<StreamSegment> inputs) {
+    private List<List<StreamSegment>> groups(List<StreamSegment> inputs) {
         List<List<StreamSegment>> groups = new ArrayList<>();
         List<StreamSegment> group = new ArrayList<>();
+        long maxBytes = Math.min(MAX_GROUP_BYTES, Retention.maxSegmentBytes(topic));
         long bytes = 0;
+        long maxTimestampMs = -1;
         for (StreamSegment input : inputs) {
-            if (!group.isEmpty() && bytes + input.sizeBytes() > MAX_GROUP_BYTES) {
+            if (!group.isEmpty()
+                    && (bytes + input.sizeBytes() > maxBytes
+                            || Math.max(group.get(0).sizeBytes(), input.sizeBytes()) >= LARGE_BYTES
+                            || SegmentGroup.delaysExpiry(maxTimestampMs, input, Retention.maxDelayMs(topic)))) {
                 groups.add(group);
                 group = new ArrayList<>();
                 bytes = 0;
+                maxTimestampMs = -1;
             }
             group.add(input);
             bytes += input.sizeBytes();
+            maxTimestampMs = Math.max(maxTimestampMs, input.maxTimestampMs());
         }
         groups.add(group);
         return groups;

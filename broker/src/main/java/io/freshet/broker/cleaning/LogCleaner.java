@@ -11,9 +11,11 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionParts;
 import io.freshet.storage.compact.StreamRewriter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,22 +23,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cleans the compacted partitions that this broker leads, the dirtiest first, one at a time. A round looks at the counters of all of
- * them and cleans one; after a round without work it pauses. Fields without other protection belong to the round, whose
- * steps follow one another on the executor; the timer is guarded by this object's lock.
+ * Cleans the compacted partitions that this broker leads, the dirtiest first. A round looks at the counters of all of them, and starts a
+ * pass if a thread is free. One more pass may run for internal topics, so that they never wait for a large partition. Rounds follow each
+ * successful pass, and each pause. State is guarded by this object's lock, which the scheduler's thread never takes.
  */
 public final class LogCleaner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+    private static final long MIN_BUFFER_BYTES = 16L << 20;
     private static final long QUARANTINE_NANOS = 3_600_000_000_000L;
 
     private static final Set<ErrorKind> TRANSIENT =
@@ -50,14 +56,17 @@ public final class LogCleaner implements AutoCloseable {
     private final Supplier<CompletableFuture<Void>> upload;
     private final OverdueTails tails = new OverdueTails();
     private final CleaningMeters meters;
-    private volatile CleaningConfig config;
-    private StreamRewriter rewriter;
+
+    private final Deque<Worker> idle = new ArrayDeque<>();
     private final Map<Ownership, CleaningPolicy> counters = new HashMap<>();
-    private final Set<Ownership> surveyed = new HashSet<>();
+    private final Set<Ownership> surveyed = ConcurrentHashMap.newKeySet();
     private final Map<Ownership, Long> quarantinedAtNanos = new HashMap<>();
-    private volatile @Nullable TopicIdPartition cleaning;
+    private final Map<TopicIdPartition, Worker> cleaning = new ConcurrentHashMap<>();
     private volatile boolean closed;
-    private @Nullable Cancellable timer;
+    private volatile @Nullable Cancellable timer;
+
+    /** Runs one pass at a time. It is reused, because its rewriter holds reserved object IDs and the state of the throughput limit. */
+    private record Worker(CleaningConfig config, boolean isInternalOnly, StreamRewriter rewriter) {}
 
     private record Ownership(TopicIdPartition partition, int leaderEpoch) {}
 
@@ -88,37 +97,21 @@ public final class LogCleaner implements AutoCloseable {
         this.guard = guard;
         this.upload = upload;
         this.meters = new CleaningMeters(parts.meters());
-        this.config = configs.get();
-        this.rewriter = rewriter(config, parts);
-    }
-
-    private static StreamRewriter rewriter(CleaningConfig config, CompactionParts parts) {
-        CompactionConfig defaults = CompactionConfig.defaults();
-        return new StreamRewriter(defaults.withPace(config.backoffMs(), config.bytesPerSecond()), parts);
-    }
-
-    private void readSettings() {
-        CleaningConfig newest = configs.get();
-        if (!newest.equals(config)) {
-            config = newest;
-            rewriter = rewriter(newest, parts);
-        }
     }
 
     /** Begins rounds, the first one pause from now. */
     public void start() {
-        next(config.backoffMs());
+        if (!closed) {
+            timer = parts.scheduler().schedule(configs.get().backoffMs(), () -> {
+                start();
+                begin();
+            });
+        }
     }
 
     /** Whether a pass over this partition is in progress. */
     public boolean isCleaning(CleanablePartition partition) {
-        return partition.id().equals(cleaning);
-    }
-
-    private synchronized void next(long delayMs) {
-        if (!closed) {
-            timer = parts.scheduler().schedule(delayMs, this::begin);
-        }
+        return cleaning.containsKey(partition.id());
     }
 
     private void begin() {
@@ -126,46 +119,78 @@ public final class LogCleaner implements AutoCloseable {
             CompletableFuture.completedFuture(null)
                     .thenComposeAsync(nothing -> round(), parts.executor())
                     .whenComplete((isCleaned, error) -> {
-                        cleaning = null;
                         if (error != null && !closed) {
                             meters.failures.increment();
                             LOG.warn("Log compaction round failed; retrying in the next round", error);
+                        } else if (error == null && isCleaned) {
+                            parts.scheduler().schedule(0, this::begin);
                         }
-                        next(error == null && isCleaned ? 0 : config.backoffMs());
                     });
         } catch (RejectedExecutionException e) {
             LOG.debug("Skipping a log compaction round because the executor rejected it", e);
-            next(config.backoffMs());
         }
     }
 
     /** Looks at all partitions and cleans the one that needs it most; whether there was one. */
-    CompletableFuture<Boolean> round() {
+    synchronized CompletableFuture<Boolean> round() {
+        CleaningConfig config = configs.get();
         if (closed || parts.isPaused().getAsBoolean()) {
             return CompletableFuture.completedFuture(false);
         }
-        readSettings();
-        Optional<Candidate> dirtiest = findCandidate();
+        long freeThreads = config.threads()
+                - cleaning.values().stream()
+                        .filter(worker -> !worker.isInternalOnly)
+                        .count();
+        boolean isInternalFree = cleaning.values().stream().noneMatch(Worker::isInternalOnly);
+        Optional<Candidate> dirtiest =
+                findCandidate(config, topic -> freeThreads > 0 || (isInternalFree && Topic.isInternal(topic)));
         if (dirtiest.isEmpty()) {
-            return uploadOverdue();
+            return uploadOverdue(config);
         }
         Candidate candidate = dirtiest.get();
         CleanablePartition partition = candidate.partition();
-        cleaning = partition.id();
-        return survey(candidate)
-                .thenComposeAsync(nothing -> clean(partition, candidate.topic()), parts.executor())
-                .exceptionally(error -> failed(partition, FreshetException.of(error)));
+        long startOffset = partition.storedStartOffset();
+        Worker worker = worker(config, freeThreads <= 0);
+        cleaning.put(partition.id(), worker);
+        counters.remove(new Ownership(partition.id(), partition.leaderEpoch()));
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(nothing -> survey(candidate, worker.rewriter), parts.executor())
+                .thenComposeAsync(nothing -> clean(partition, candidate.topic(), worker), parts.executor())
+                .exceptionally(error -> failed(partition, startOffset, FreshetException.of(error)))
+                .whenComplete((isCleaned, error) -> finished(partition, worker));
+    }
+
+    private Worker worker(CleaningConfig config, boolean isInternalOnly) {
+        CleaningConfig own = config.perThread(isInternalOnly);
+        for (Worker known = idle.poll(); known != null; known = idle.poll()) {
+            if (known.config.equals(own) && known.isInternalOnly == isInternalOnly) {
+                return known;
+            }
+        }
+        CompactionConfig defaults = CompactionConfig.defaults();
+        long sharedBytes = Math.min(defaults.memoryBytes(), Runtime.getRuntime().maxMemory() / 8);
+        long bufferBytes = Math.max(MIN_BUFFER_BYTES, isInternalOnly ? 0 : sharedBytes / config.threads());
+        return new Worker(
+                own,
+                isInternalOnly,
+                new StreamRewriter(
+                        defaults.withPace(own.backoffMs(), own.bytesPerSecond()).withMemoryBytes(bufferBytes), parts));
+    }
+
+    private synchronized void finished(CleanablePartition partition, Worker worker) {
+        cleaning.remove(partition.id());
+        idle.push(worker);
     }
 
     /** Whether there are new objects to look at. */
-    private CompletableFuture<Boolean> uploadOverdue() {
+    private CompletableFuture<Boolean> uploadOverdue(CleaningConfig config) {
         if (!tails.mustUpload(parts.clock().nanoTime(), config.backoffMs())) {
             return CompletableFuture.completedFuture(false);
         }
         return upload.get().handle((done, error) -> error == null);
     }
 
-    private Optional<Candidate> findCandidate() {
+    private Optional<Candidate> findCandidate(CleaningConfig config, Predicate<String> hasThread) {
         long nowNanos = parts.clock().nanoTime();
         long nowMs = parts.clock().wallMs();
         quarantinedAtNanos.values().removeIf(since -> nowNanos - since > QUARANTINE_NANOS);
@@ -181,9 +206,15 @@ public final class LogCleaner implements AutoCloseable {
             Ownership ownership = new Ownership(partition.id(), partition.leaderEpoch());
             open.add(ownership);
             tails.check(partition, topic, nowNanos, config.backoffMs());
+            if (isCleaning(partition)) {
+                continue;
+            }
             CleaningPolicy counted = counters.computeIfAbsent(ownership, key -> new CleaningPolicy());
             CleanableRange all = counted.update(partition, topic, nowMs);
             maxRatio = Math.max(maxRatio, all.dirtyRatio());
+            if (!hasThread.test(partition.id().topic())) {
+                continue;
+            }
             Candidate candidate = guarded(new Candidate(partition, topic, all), nowMs);
             if (candidate.isDue() && !quarantinedAtNanos.containsKey(ownership)) {
                 dirtiest = dirtiest.filter(known -> dirtier().compare(known, candidate) >= 0)
@@ -238,7 +269,7 @@ public final class LogCleaner implements AutoCloseable {
      * A partition that was just opened knows the cleaned end offset of its last trailer only, which may have been written
      * before the last cleaning. A greater one can only be in a segment that seems dirty, so those trailers are read once.
      */
-    private CompletableFuture<Void> survey(Candidate candidate) {
+    private CompletableFuture<Void> survey(Candidate candidate, StreamRewriter rewriter) {
         CleanablePartition partition = candidate.partition();
         Ownership ownership = new Ownership(partition.id(), partition.leaderEpoch());
         if (!surveyed.add(ownership)) {
@@ -256,16 +287,15 @@ public final class LogCleaner implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<Boolean> clean(CleanablePartition partition, LogConfig topic) {
+    private CompletableFuture<Boolean> clean(CleanablePartition partition, LogConfig topic, Worker worker) {
         long nowMs = parts.clock().wallMs();
-        counters.remove(new Ownership(partition.id(), partition.leaderEpoch()));
         List<StreamSegment> segments = cleanable(partition, partition.storedStartOffset(), neededFrom(partition));
         Candidate candidate = new Candidate(partition, topic, CleaningPolicy.range(partition, segments, topic, nowMs));
         if (!candidate.isDue()) {
             return CompletableFuture.completedFuture(true);
         }
         long startNanos = parts.clock().nanoTime();
-        return new CleaningPass(config, rewriter, meters, parts.executor(), partition, topic, nowMs)
+        return new CleaningPass(worker.config, worker.rewriter, meters, parts.executor(), partition, topic, nowMs)
                 .run(candidate.range(), segments)
                 .thenApply(end -> {
                     LOG.info(
@@ -283,11 +313,12 @@ public final class LogCleaner implements AutoCloseable {
     }
 
     /** A later round tries again: soon after a passing trouble, much later when something is damaged. */
-    private boolean failed(CleanablePartition partition, FreshetException cause) {
+    private synchronized boolean failed(CleanablePartition partition, long startOffset, FreshetException cause) {
         if (closed) {
             return false;
         }
-        if (cause.kind().isRetriable() || TRANSIENT.contains(cause.kind())) {
+        boolean wasTrimmed = cause.kind() == ErrorKind.INVALID && partition.storedStartOffset() > startOffset;
+        if (wasTrimmed || cause.kind().isRetriable() || TRANSIENT.contains(cause.kind())) {
             LOG.info(
                     "Log compaction of {} was aborted ({}: {}); retrying in a later round",
                     partition.id(),
@@ -305,13 +336,11 @@ public final class LogCleaner implements AutoCloseable {
 
     /** Starts no more rounds. A round in progress stops at its next step. */
     @Override
-    public void close() {
+    public synchronized void close() {
         closed = true;
-        rewriter.close();
-        synchronized (this) {
-            if (timer != null) {
-                timer.cancel();
-            }
+        cleaning.values().forEach(worker -> worker.rewriter.close());
+        if (timer != null) {
+            timer.cancel();
         }
     }
 }

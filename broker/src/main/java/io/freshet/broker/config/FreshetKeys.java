@@ -29,6 +29,7 @@ public final class FreshetKeys {
     public static final String STORAGE_UPLOADS_IN_FLIGHT = "storage.uploads.in.flight";
     public static final String STORAGE_BLOCK_BYTES = "storage.block.bytes";
     public static final String STORAGE_DELETE_GRACE_MS = "storage.delete.grace.ms";
+    public static final String STORAGE_ERASURE_DEADLINE_MS = "storage.erasure.deadline.ms";
     public static final String STORAGE_ORPHAN_GRACE_MS = "storage.orphan.grace.ms";
     public static final String STORAGE_COMPACTION_ENABLE = "storage.compaction.enable";
     public static final String STORAGE_COMPACTION_INTERVAL_MS = "storage.compaction.interval.ms";
@@ -122,6 +123,14 @@ public final class FreshetKeys {
                     "How long deleted topics, and records that DeleteRecords or a lowered retention removes, can be"
                             + " restored, in milliseconds. If 0, they are deleted immediately. The default is 24 hours, but 0 in"
                             + " clusters that were created before 0.4.0. Set it dynamically for the whole cluster, or on all controllers.")
+            .define(
+                    STORAGE_ERASURE_DEADLINE_MS,
+                    LONG,
+                    86_400_000L,
+                    atLeast(10_000),
+                    LOW,
+                    "The time, in milliseconds, within which objects that contain removed records are rewritten without"
+                            + " them. It starts when the removal can no longer be undone. A shorter time causes more rewrites.")
             .define(
                     STORAGE_ORPHAN_GRACE_MS,
                     LONG,

@@ -38,7 +38,7 @@ public final class IgnoredKeys {
                     "log.flush.* log.index.* log.preallocate log.segment.delete.delay.ms log.dir.failure.timeout.ms"),
             new Group("the server sizes its thread pools, queues and buffers automatically", """
                     num.io.threads num.network.threads num.recovery.threads.per.data.dir background.threads
-                    log.cleaner.threads log.cleaner.io.buffer.size queued.max.requests offsets.load.buffer.size
+                    log.cleaner.io.buffer.size queued.max.requests offsets.load.buffer.size
                     transaction.state.log.load.buffer.size share.coordinator.load.buffer.size fetch.purgatory.*
                     producer.purgatory.* delete.records.purgatory.*"""),
             new Group("the server uses its own timeouts and intervals", """

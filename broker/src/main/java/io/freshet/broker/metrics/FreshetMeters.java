@@ -23,6 +23,7 @@ public final class FreshetMeters {
                         freshet_network_logins_total | outcome | SASL authentications by outcome: `accepted`, `refused`, `renewed`, `renewal_refused` or `expired`
                         freshet_network_throttled_seconds_total | | Time that connections were throttled because their clients exceeded a quota
                         freshet_network_request_memory_bytes | | Memory held by requests that are being read or are awaiting a response
+                        freshet_network_response_memory_bytes | | Memory that unsent responses keep alive
                         freshet_network_request_memory_waiting | | Connections waiting for request memory
                         freshet_network_loop_delay_seconds | | Histogram of the event loop scheduling delay
                         freshet_network_loop_idle | | Fraction of time (0 to 1) that the event loops use no CPU
@@ -156,6 +157,7 @@ public final class FreshetMeters {
                         freshet_compaction_write_amplification | | Bytes rewritten per byte that was produced, or inherited in small segments
                         freshet_compaction_small_segments | | Segments of this broker's partitions that are not yet merged into large ones
                         freshet_compaction_backlog_segments | | Small segments whose merge is overdue. It is 0 while object compaction keeps up
+                        freshet_erasure_oldest_age_seconds | | Upper bound of the time for which removed records have stayed in live objects, among those that the last scan found; 0 if it found none
                         freshet_compaction_rounds_total | | Object compaction rounds
                         freshet_compaction_objects_written_total | | Objects written by object compaction
                         freshet_compaction_bytes_written_total | | Bytes written by object compaction

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.partition;
 
+import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.command.UndoCommandTypes.Keep;
+import io.freshet.metadata.command.UndoCommandTypes.MoveStart;
 import io.freshet.metadata.undo.DeletedTopic;
 import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.metadata.undo.RetentionLimits;
@@ -10,6 +12,7 @@ import io.freshet.metadata.undo.UndoEntry;
 import io.freshet.metadata.undo.UndoState;
 import io.freshet.storage.StreamLog;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -24,15 +27,23 @@ final class LogStart {
     private static final Pattern REPARTITION_TOPIC =
             Pattern.compile("(?i).*-(repartition|subscription-(registration|response)(-\\d+)?-topic)");
 
+    /** Deletions within this time of each other are routine, so they do not justify a request to the object store. */
+    private static final long ROUTINE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private final Partition partition;
+    private final Clock clock;
     private final StreamLog stream;
     private final UndoAccess undo;
+    private volatile long deletedAtNanos;
+    private volatile boolean isRoutine;
     private volatile View view = new View(UndoState.NONE, null, false);
 
     /** What one state means for this partition, so that requests need no lookups. */
     private record View(UndoState state, @Nullable KeptRecords kept, boolean isClosing) {}
 
-    LogStart(Partition partition, StreamLog stream, UndoAccess undo) {
+    LogStart(Partition partition, StreamLog stream, UndoAccess undo, Clock clock) {
+        this.clock = clock;
+        this.deletedAtNanos = clock.nanoTime() - ROUTINE_NANOS;
         this.partition = partition;
         this.stream = stream;
         this.undo = undo;
@@ -56,18 +67,80 @@ final class LogStart {
 
     long offset() {
         KeptRecords kept = view().kept;
-        return Math.max(stream.startOffset(), kept == null ? 0 : kept.last().endOffset());
+        return Math.max(
+                stream.startOffset(), kept == null ? 0 : Math.min(kept.last().endOffset(), stream.endOffset()));
+    }
+
+    /**
+     * Whether deleted records were lost before their upload, with a WAL or in a restore. New records would get their offsets and be
+     * hidden, so the partition accepts none until {@link #settle} has lowered the offset.
+     */
+    boolean isBeyondEnd() {
+        KeptRecords kept = view().kept;
+        return kept != null && kept.last().endOffset() > stream.endOffset();
     }
 
     long keptBytes() {
         KeptRecords kept = view().kept;
-        return kept == null ? 0 : kept.sizeBytes(stream.startOffset());
+        if (kept == null) {
+            return 0;
+        }
+        boolean isDeferred = kept.last().isReleased() && kept.last().sizeBytes() == 0 && !partition.isFailed();
+        return isDeferred ? sizeBytes(stream.startOffset(), offset()) : kept.sizeBytes(stream.startOffset());
     }
 
-    /** The records below this offset can no longer be restored. */
-    long releasedOffset() {
+    /**
+     * Brings the stream in line with the quorum's entry, as far as that is cheap. The caller repeats it.
+     *
+     * @param isUrgent whether to trim everything that cannot be restored, even if that takes an upload
+     */
+    CompletableFuture<?> settle(boolean isUrgent) {
         KeptRecords kept = view().kept;
-        return kept == null ? 0 : kept.releasedOffset();
+        if (kept == null || partition.isFailed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (kept.last().endOffset() > stream.endOffset()) {
+            return moveTo(stream.endOffset(), kept.last().endOffset());
+        }
+        long offset = kept.releasedOffset();
+        boolean waits =
+                !isUrgent && mayDefer() && ((isRoutine && wasDeletedRecently()) || stream.trimNeedsUpload(offset));
+        return waits ? stream.trimOlderSegments(offset) : stream.trim(offset);
+    }
+
+    /** Moves the offset up to {@code offset}, which is not above the high watermark. */
+    CompletableFuture<?> advance(long offset, boolean isRequested) {
+        if (isRequested) {
+            isRoutine = isRepartitionTopic() || wasDeletedRecently();
+            deletedAtNanos = clock.nanoTime();
+        }
+        return keepBelow(offset, isRequested).thenCompose(isKept -> {
+            if (isKept) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return mayDefer() && ((isRequested && isRoutine) || stream.trimNeedsUpload(offset))
+                    ? moveTo(offset, 0)
+                    : stream.trim(offset);
+        });
+    }
+
+    private CompletableFuture<Void> moveTo(long offset, long lostOffset) {
+        return undo.moveStart()
+                .apply(new MoveStart(stream.streamId(), stream.leaderEpoch(), offset, lostOffset))
+                .thenRun(() -> {});
+    }
+
+    /** The copy of a linked partition forgets its open transactions only at the start of its stream; see {@link CopiedLog}. */
+    private boolean mayDefer() {
+        return undo.allowsDeferredTrims().getAsBoolean() && partition.writeMode() != WriteMode.COPIED;
+    }
+
+    private boolean wasDeletedRecently() {
+        return clock.nanoTime() - deletedAtNanos < ROUTINE_NANOS;
+    }
+
+    private boolean isRepartitionTopic() {
+        return REPARTITION_TOPIC.matcher(partition.id().topic()).matches();
     }
 
     /** Whether the topic is being deleted. */
@@ -80,17 +153,18 @@ final class LogStart {
      *
      * @param isRequested whether a client deletes them, instead of retention
      */
-    CompletableFuture<Boolean> keepBelow(long offset, boolean isRequested) {
+    private CompletableFuture<Boolean> keepBelow(long offset, boolean isRequested) {
         View now = view();
         boolean isUndoable = isRequested
-                ? !REPARTITION_TOPIC.matcher(partition.id().topic()).matches()
+                ? !isRepartitionTopic()
                 : now.state.isLowered(partition.id().topicId())
                         || undo.defaults().get().isBelow(now.state.defaults());
-        if ((!isUndoable && now.kept == null) || Topic.isInternal(partition.id().topic())) {
+        if ((!isUndoable && (now.kept == null || now.kept.last().isReleased()))
+                || Topic.isInternal(partition.id().topic())) {
             return CompletableFuture.completedFuture(false);
         }
         RetentionLimits removedBy = isRequested ? RetentionLimits.NONE : UndoAccess.limits(partition.config());
-        return stream.upload(offset)
+        return stream.upload(mayDefer() ? 0 : offset)
                 .thenCompose(done -> undo.keep()
                         .apply(new Keep(
                                 stream.streamId(),
@@ -110,6 +184,12 @@ final class LogStart {
                 next = segments.next()) {
             long offsets = Math.min(toOffset, next.endOffset()) - Math.max(fromOffset, next.startOffset());
             sizeBytes += (double) next.sizeBytes() * offsets / (next.endOffset() - next.startOffset());
+        }
+        long committed = stream.committedEndOffset();
+        if (toOffset > committed) {
+            sizeBytes += (double) stream.uncommittedBytes()
+                    * (toOffset - Math.max(fromOffset, committed))
+                    / Math.max(1, stream.endOffset() - committed);
         }
         return Math.round(sizeBytes);
     }

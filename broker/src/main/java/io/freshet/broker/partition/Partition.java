@@ -76,7 +76,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         this.openedNanos = context.clock().nanoTime();
         this.load = new LoadCounters(context.traffic().count(id));
         this.producers = new ProducerStates(id.topicPartition(), context.producers(), context.clock());
-        this.start = new LogStart(this, stream, context.rules().undo());
+        this.start = new LogStart(this, stream, context.rules().undo(), context.clock());
         this.appends = new AppendsInFlight(this, stream, producers, lock);
         this.copy = new CopiedLog(this, producers, appends, lock, context.clock());
     }
@@ -259,6 +259,10 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         if (origin != AppendOrigin.COORDINATOR && start.isClosing()) {
             throw new NotLeaderOrFollowerException("Topic " + id.topic() + " is being deleted");
         }
+        if (start.isBeyondEnd()) {
+            throw new NotLeaderOrFollowerException(
+                    "The log start offset of " + id.topicPartition() + " is being corrected; retry");
+        }
         context.rules().requireMode(id.topicPartition(), required);
     }
 
@@ -426,17 +430,12 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         if (offset <= logStartOffset()) {
             return CompletableFuture.completedFuture(null);
         }
-        return start.keepBelow(offset, isRequested)
-                .thenCompose(isKept -> isKept ? CompletableFuture.completedFuture(null) : trimStream(offset));
+        return start.advance(offset, isRequested).thenRun(() -> epochs.trimTo(stream.startOffset()));
     }
 
-    /** Trims the deleted records that are no longer kept. */
-    public CompletableFuture<Void> trimReleased() {
-        return trimStream(start.releasedOffset());
-    }
-
-    private CompletableFuture<Void> trimStream(long offset) {
-        return stream.trim(offset).thenRun(() -> epochs.trimTo(stream.startOffset()));
+    /** Trims the deleted records that are no longer kept: all if {@code isUrgent}, and otherwise as far as that is cheap. */
+    public CompletableFuture<Void> trimReleased(boolean isUrgent) {
+        return start.settle(isUrgent).thenRun(() -> epochs.trimTo(stream.startOffset()));
     }
 
     @Override

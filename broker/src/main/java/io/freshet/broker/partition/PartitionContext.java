@@ -30,8 +30,8 @@ public record PartitionContext(
         boolean reconcilesTransactions,
         WriteRules rules,
         int maxInlineProducers) {
-    /** At most 2.4 KB in each trailer. */
-    public static final int MAX_INLINE_PRODUCERS = 16;
+    /** At most 315 bytes in each trailer. */
+    public static final int MAX_INLINE_PRODUCERS = 2;
 
     /** For partitions without {@link WriteRules}. */
     public PartitionContext(

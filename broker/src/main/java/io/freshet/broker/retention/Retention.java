@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+    private static final int SEGMENTS_PER_RETENTION = 8;
 
     private final Supplier<? extends Collection<? extends PartitionQueries>> openPartitions;
     private final Function<String, LogConfig> topicConfigs;
@@ -67,6 +68,20 @@ public final class Retention implements AutoCloseable {
         this.scheduler = scheduler;
         this.deletedSegments = meters.counter("freshet.retention.segments");
         this.failures = meters.counter("freshet.retention.failures");
+    }
+
+    /** How long a merge of segments may delay the expiry of their records. */
+    public static long maxDelayMs(LogConfig topic) {
+        return topic.delete && topic.retentionMs >= 0
+                ? Math.max(1, topic.retentionMs / SEGMENTS_PER_RETENTION)
+                : Long.MAX_VALUE;
+    }
+
+    /** The maximum size of a merged segment with which {@code retention.bytes} still takes effect. */
+    public static long maxSegmentBytes(LogConfig topic) {
+        return topic.delete && topic.retentionSize >= 0
+                ? Math.max(topic.segmentSize(), topic.retentionSize / SEGMENTS_PER_RETENTION)
+                : Long.MAX_VALUE;
     }
 
     /** Begins rounds: the first after {@code initialDelayMs}, then every {@code periodMs}. */

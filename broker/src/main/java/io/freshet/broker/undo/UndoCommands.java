@@ -237,8 +237,13 @@ public final class UndoCommands {
             topicIds.add(Uuid.fromString(topic.topicId()));
         }
         TopicImage live = metadata.image().topics().getTopic(name);
+        // Without kept data, a purge still erases what retention and log compaction have removed.
+        boolean erasesOnly = topicIds.isEmpty()
+                && FreshetVersion.of(metadata.image()) >= FreshetVersion.ERASURE
+                && permissions.shows(caller, AclOperation.DESCRIBE, ResourceType.TOPIC, name);
         if (live != null
-                && (!purged.records().isEmpty()
+                && (erasesOnly
+                        || !purged.records().isEmpty()
                         || metadata.undo().get(Closing.class, live.id()).isPresent())) {
             check.require(AclOperation.DELETE, name);
             topicIds.add(live.id());

@@ -38,6 +38,9 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
     private static final Logger LOG = LoggerFactory.getLogger(UndoWork.class);
     private static final long INTERVAL_MS = 1_000;
 
+    /** For this long after a purge, trims do not wait for the next upload. */
+    private static final long PURGE_MS = 10_000;
+
     /** How long a closing topic waits for its open transactions to end, so that an undelete has their outcome. */
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(5);
 
@@ -108,10 +111,12 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                     .forEach((topicId, led) -> once(topicId, () -> confirm(topicId, led)));
         }
         if (undo.hasAny(KeptRecords.class)) {
+            boolean isPurging = Math.abs(clock.wallMs() - undo.purgedAtMs()) < PURGE_MS;
             for (Partition partition : partitions.get()) {
                 undo.get(KeptRecords.class, partition.streamId())
-                        .filter(kept -> kept.releasedOffset() > partition.storedStartOffset())
-                        .ifPresent(kept -> once(partition.id(), partition::trimReleased));
+                        .filter(kept -> kept.releasedOffset() > partition.storedStartOffset()
+                                || kept.last().endOffset() > partition.logEndOffset())
+                        .ifPresent(kept -> once(partition.id(), () -> partition.trimReleased(isPurging)));
             }
         }
     }

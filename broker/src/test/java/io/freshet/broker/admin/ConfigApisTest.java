@@ -141,8 +141,7 @@ class ConfigApisTest {
                 "num.io.threads",
                 "num.network.threads",
                 "num.replica.fetchers",
-                "background.threads",
-                "log.cleaner.threads"
+                "background.threads"
             })
     void whatHasNothingToActOnIsTakenAndReportsIt(String name) {
         assertThat(set(BROKER, name, "3")).isEqualTo(Errors.NONE);

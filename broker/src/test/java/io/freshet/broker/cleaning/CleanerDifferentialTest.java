@@ -127,7 +127,7 @@ class CleanerDifferentialTest {
         }
         int abortedBefore = own.abortedInTrailers().size();
         long kafkaEnd = kafka.clean(range, mapBytes, LOAD_FACTOR, own.clock.nowMs);
-        CleaningConfig config = new CleaningConfig(1, mapBytes, LOAD_FACTOR, 1L << 50);
+        CleaningConfig config = new CleaningConfig(1, mapBytes, LOAD_FACTOR, 1L << 50, 1);
         Optional<Long> ownEnd = own.clean(config, topic);
         assertThat(ownEnd).contains(kafkaEnd);
         assertThat(own.cleanedEndOffset).isEqualTo(kafkaEnd);
@@ -181,7 +181,7 @@ class CleanerDifferentialTest {
                     if (range.endOffset() > range.firstDirtyOffset()) {
                         Map<String, String> before =
                                 LogText.committed(own.batches(Long.MAX_VALUE), own.abortedInTrailers());
-                        assertThat(own.clean(new CleaningConfig(1, SMALL_MAP, LOAD_FACTOR, 1L << 50), topic))
+                        assertThat(own.clean(new CleaningConfig(1, SMALL_MAP, LOAD_FACTOR, 1L << 50, 1), topic))
                                 .isPresent();
                         assertThat(LogText.committed(own.batches(Long.MAX_VALUE), own.abortedInTrailers()))
                                 .as("seed %d, round %d", seed, round)

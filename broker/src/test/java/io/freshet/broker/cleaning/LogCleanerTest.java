@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.freshet.broker.partition.CleanablePartition;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,6 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -32,9 +37,11 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCleanerTest {
-    private static final CleaningConfig CONFIG = new CleaningConfig(1000, 1 << 20, 0.9, 1L << 50);
+    private static final CleaningConfig CONFIG = new CleaningConfig(1000, 1 << 20, 0.9, 1L << 50, 1);
 
     private final OwnLog log = new OwnLog();
     private LogConfig topic =
@@ -100,6 +107,87 @@ class LogCleanerTest {
 
     private SimpleRecord keyed(String key, byte @Nullable [] value, Header... headers) {
         return new SimpleRecord(log.clock.nowMs, key.getBytes(StandardCharsets.UTF_8), value, headers);
+    }
+
+    @Test
+    void oldRecordsStayInTheirOwnSegmentWhichIsRewrittenOnlyIfItChanges() {
+        topic = new LogConfig(Map.of(
+                "cleanup.policy",
+                "compact,delete",
+                "retention.ms",
+                "4000",
+                "segment.ms",
+                "1",
+                "min.cleanable.dirty.ratio",
+                "0"));
+        ByteBuffer[] blocks = new ByteBuffer[5];
+        Arrays.setAll(
+                blocks,
+                i -> MemoryRecords.withRecords(10L + i, Compression.NONE, keyed("old-" + i, new byte[3000]))
+                        .buffer());
+        clean(15, blocks);
+        StreamSegment old = log.manifest.segments.get(1);
+
+        clean(
+                16,
+                MemoryRecords.withRecords(15, Compression.NONE, keyed("new", new byte[1]))
+                        .buffer());
+        assertThat(log.manifest.segments).contains(old);
+
+        clean(
+                18,
+                MemoryRecords.withRecords(
+                                16, Compression.NONE, keyed("old-2", new byte[1]), keyed("old-4", new byte[1]))
+                        .buffer());
+        assertThat(log.manifest.segments.get(1).maxTimestampMs()).isEqualTo(old.maxTimestampMs());
+        assertThat(log.batches(Long.MAX_VALUE))
+                .extracting(batch -> batch.getLong(batch.position()))
+                .containsExactly(9L, 10L, 11L, 13L, 15L, 16L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void internalTopicsDoNotWaitForTheThreads(int threads) {
+        List<CleanablePartition> open = new ArrayList<>(List.of(endless("a"), endless("b"), endless("c")));
+        CleaningConfig config = new CleaningConfig(1000, 1 << 20, 0.9, 1L << 50, threads);
+        try (LogCleaner cleaning = new LogCleaner(
+                () -> config, log.parts, () -> open, name -> topic, partition -> neededFrom, CompletableFuture::new)) {
+            cleaning.start();
+            log.scheduler.advance(10_000);
+            assertThat(open).filteredOn(cleaning::isCleaning).hasSize(threads);
+
+            open.add(endless("__consumer_offsets"));
+            log.scheduler.advance(1000);
+            assertThat(open)
+                    .filteredOn(cleaning::isCleaning)
+                    .extracting(partition -> partition.id().topic())
+                    .hasSize(threads + 1)
+                    .contains("__consumer_offsets");
+        }
+    }
+
+    /** A partition whose passes never end. */
+    private CleanablePartition endless(String name) {
+        return (CleanablePartition) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CleanablePartition.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "id" -> new TopicIdPartition(Uuid.ONE_UUID, 0, name);
+                    case "abortedTransactions" -> new CompletableFuture<>();
+                    default -> method.invoke(log.partition, arguments);
+                });
+    }
+
+    @Test
+    void aPassThatRetentionOvertakesIsNoFailure() {
+        log.manifest.beforeReplace = () -> {
+            log.logStartOffset = 5;
+            throw new FreshetException(ErrorKind.INVALID, "Offset 0 was deleted");
+        };
+
+        assertThat(OwnLog.await(cleaning().round())).isFalse();
+
+        assertThat(count("failures")).isZero();
     }
 
     @Test

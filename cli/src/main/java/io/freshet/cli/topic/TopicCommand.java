@@ -67,7 +67,7 @@ public final class TopicCommand {
     @Command(
             name = "purge",
             description =
-                    "Permanently deletes the deleted topics of this name, and the deleted records of the existing one. This cannot be undone.",
+                    "Permanently deletes the deleted topics of this name, and the deleted records of the existing one, and erases all removed records from the object store. This cannot be undone.",
             mixinStandardHelpOptions = true)
     static final class Purge extends TopicSubcommand {
         @Parameters(paramLabel = "NAME", description = "The topic name, or the ID of one deleted topic.")
@@ -77,7 +77,8 @@ public final class TopicCommand {
         public void run() {
             UndoReport purged = send(UndoCommands.PURGE, Map.of(UndoCommands.TOPIC, topic), UndoReport.class);
             printReport(purged);
-            print.text("Purged. The objects are deleted in the background. Tables and backups keep their own copies.");
+            print.text(
+                    "Purged. The objects are deleted in the background; see freshet_erasure_oldest_age_seconds. Tables and backups keep their own copies.");
         }
     }
 }

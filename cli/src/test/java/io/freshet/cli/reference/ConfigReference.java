@@ -59,7 +59,7 @@ final class ConfigReference {
                 | A likely misspelling of another key, or a key of a client or a topic | Ignored, with a warning. |
                 | An unknown key with a Freshet prefix (`storage.`, `wal.`, `cache.`, `http.`, `balance.`, `cost.`, `freshet.`, `table.`, `metadata.mirror`) | Startup fails. |
                 | A key of an older Kafka version or of a plugin | Accepted, with a warning that it has no effect. |
-                | A Kafka key for replication, log segment files or cleaner threads | Accepted, with a warning that it has [no effect](#settings-without-effect). |
+                | A Kafka key for replication, log segment files or thread pools | Accepted, with a warning that it has [no effect](#settings-without-effect). |
 
                 Some defaults differ from Kafka's: `controller.quorum.election.timeout.ms` is 500, and `controller.quorum.fetch.timeout.ms` is between 1500
                 and 1800, with a different value for each voter. The operating system sizes socket buffers unless `socket.send.buffer.bytes` or

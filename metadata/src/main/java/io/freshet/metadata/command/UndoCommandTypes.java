@@ -96,8 +96,21 @@ public final class UndoCommandTypes {
     public static final CommandType<RetentionLimits, Done> REPORT_RETENTION =
             CommandType.doing(105, "reportRetention", MirrorWait.NONE, LIMITS).repeatable();
 
-    public static final List<CommandType<?, ?>> ALL =
-            List.of(CONFIRM_UPLOADED, UNDELETE_TOPIC, KEEP_RECORDS, RESTORE_RECORDS, PURGE, REPORT_RETENTION);
+    /** From {@code freshet.version} 6. */
+    public static final CommandType<MoveStart, Done> MOVE_START = CommandType.doing(
+                    106,
+                    "moveStart",
+                    MirrorWait.NONE,
+                    Codec.of(
+                            (WireWriter out, MoveStart move) -> out.writeLong(move.streamId)
+                                    .writeInt(move.leaderEpoch)
+                                    .writeLong(move.offset)
+                                    .writeLong(move.lostOffset),
+                            in -> new MoveStart(in.readLong(), in.readInt(), in.readLong(), in.readLong())))
+            .repeatable();
+
+    public static final List<CommandType<?, ?>> ALL = List.of(
+            CONFIRM_UPLOADED, UNDELETE_TOPIC, KEEP_RECORDS, RESTORE_RECORDS, PURGE, REPORT_RETENTION, MOVE_START);
 
     private UndoCommandTypes() {}
 
@@ -126,6 +139,13 @@ public final class UndoCommandTypes {
             long sizeBytes,
             boolean isExpiry,
             RetentionLimits removedBy) {}
+
+    /**
+     * Raises a partition's log start offset irreversibly, and leaves the trim to its leader.
+     *
+     * @param lostOffset if positive, the log start offset is lowered from this value instead, because the log now ends below it
+     */
+    public record MoveStart(long streamId, int leaderEpoch, long offset, long lostOffset) {}
 
     /** @param limits the topic's present retention */
     public record Restore(Uuid topicId, RetentionLimits limits) {}

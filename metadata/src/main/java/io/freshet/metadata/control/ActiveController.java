@@ -126,6 +126,7 @@ public final class ActiveController implements ClusterController {
         table.settle(UndoCommandTypes.CONFIRM_UPLOADED, undo::confirm)
                 .settle(UndoCommandTypes.UNDELETE_TOPIC, topics::undelete)
                 .settle(UndoCommandTypes.PURGE, topics::purge)
+                .settle(UndoCommandTypes.MOVE_START, KeptRecordCommands::moveStart)
                 .decide(UndoCommandTypes.KEEP_RECORDS, records::keep)
                 .decide(UndoCommandTypes.RESTORE_RECORDS, records::restore)
                 .settle(UndoCommandTypes.REPORT_RETENTION, records::reportDefaults);

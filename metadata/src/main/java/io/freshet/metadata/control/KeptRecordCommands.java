@@ -3,7 +3,9 @@ package io.freshet.metadata.control;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.command.UndoCommandTypes.Keep;
+import io.freshet.metadata.command.UndoCommandTypes.MoveStart;
 import io.freshet.metadata.command.UndoCommandTypes.Restore;
 import io.freshet.metadata.command.UndoCommandTypes.Restored;
 import io.freshet.metadata.control.Command.Decision;
@@ -56,7 +58,7 @@ final class KeptRecordCommands {
         if (untilMs == 0) {
             return Decision.of(List.of(), false);
         }
-        if (request.endOffset() > stream.endOffset()) {
+        if (request.endOffset() > stream.endOffset() && FreshetVersion.of(state.image()) < FreshetVersion.ERASURE) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Stream " + request.streamId() + " is uploaded only up to offset " + stream.endOffset()
@@ -69,6 +71,26 @@ final class KeptRecordCommands {
                         step,
                         keptUntilMs == 0 || kept.removedBy().isApplied() ? request.removedBy() : RetentionLimits.NONE);
         return Decision.of(List.of(UndoCodec.put(next)), true);
+    }
+
+    static Decision<Boolean> moveStart(Speculation state, MoveStart request) {
+        FreshetVersion.require(state.image(), FreshetVersion.ERASURE, "A deferred trim");
+        StreamBounds stream = StreamCommands.requireLeader(state, request.streamId(), request.leaderEpoch());
+        KeptRecords kept =
+                state.undo().get(KeptRecords.class, request.streamId()).orElse(null);
+        KeptRecords next = null;
+        if (request.lostOffset() > 0) {
+            next = kept != null && kept.last().endOffset() == request.lostOffset()
+                    ? kept.truncatedTo(request.offset())
+                    : null;
+        } else if (request.offset()
+                > Math.max(stream.startOffset(), kept == null ? 0 : kept.last().endOffset())) {
+            KeptRecords.Step step = new KeptRecords.Step(request.offset(), 0, 0);
+            next = kept == null || kept.last().isReleased()
+                    ? new KeptRecords(request.streamId(), List.of(step), RetentionLimits.NONE)
+                    : kept.plus(step, kept.removedBy());
+        }
+        return Decision.of(next == null ? List.of() : List.of(UndoCodec.put(next)), true);
     }
 
     /** Each restored partition gets a new leader epoch, because its readers assume that the log start offset only rises within one. */

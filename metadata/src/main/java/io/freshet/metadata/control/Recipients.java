@@ -96,7 +96,9 @@ final class Recipients {
                 .mapToInt(streamId -> leader(state, streamId))
                 .distinct()
                 .toArray();
-        return leaders.length == 1 ? OptionalInt.of(leaders[0]) : OptionalInt.empty();
+        return leaders.length == 1 && leaders[0] != LeaderConstants.NO_LEADER
+                ? OptionalInt.of(leaders[0])
+                : OptionalInt.empty();
     }
 
     private static int leader(Speculation state, long streamId) {

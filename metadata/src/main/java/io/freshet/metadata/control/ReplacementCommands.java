@@ -11,6 +11,7 @@ import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import io.freshet.metadata.state.ManifestView;
+import io.freshet.metadata.undo.DeletedTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -136,7 +137,11 @@ final class ReplacementCommands {
     private static boolean isInManifest(Speculation state, long streamId, List<StreamSegment> segments) {
         ManifestView manifests = state.manifests();
         ManifestView.StreamBounds stream = manifests.bounds(streamId);
-        if (stream == null || StreamCommands.partition(state.image(), stream) == null) {
+        if (stream == null
+                || (StreamCommands.partition(state.image(), stream) == null
+                        && state.undo()
+                                .get(DeletedTopic.class, stream.topicId())
+                                .isEmpty())) {
             return false;
         }
         for (StreamSegment segment : segments) {

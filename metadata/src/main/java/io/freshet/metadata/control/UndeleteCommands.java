@@ -4,6 +4,7 @@ package io.freshet.metadata.control;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LeaderEras;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.command.UndoCommandTypes.Undelete;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.RebindStreamsRecord;
@@ -11,6 +12,7 @@ import io.freshet.metadata.state.ClusterState.Speculation;
 import io.freshet.metadata.undo.DeletedTopic;
 import io.freshet.metadata.undo.TopicAcls;
 import io.freshet.metadata.undo.UndoCodec;
+import io.freshet.metadata.undo.UndoEntry;
 import io.freshet.metadata.undo.UndoEntry.Closing;
 import io.freshet.metadata.undo.UndoEntry.Lineage;
 import io.freshet.metadata.undo.UndoState;
@@ -183,6 +185,9 @@ final class UndeleteCommands {
             } else if (topic != null) {
                 KeptRecordCommands.release(records, state, topic);
             }
+        }
+        if (FreshetVersion.of(state.image()) >= FreshetVersion.ERASURE) {
+            records.add(UndoCodec.put(new UndoEntry.Purged(inputs.clock().wallMs())));
         }
         return Decision.of(records, true);
     }

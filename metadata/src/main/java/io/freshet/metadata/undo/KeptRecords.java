@@ -74,6 +74,16 @@ public record KeptRecords(long streamId, List<Step> steps, RetentionLimits remov
                 removedBy);
     }
 
+    /** For a log that has lost its records from {@code endOffset} on. */
+    public KeptRecords truncatedTo(long endOffset) {
+        return new KeptRecords(
+                streamId,
+                steps.stream()
+                        .map(step -> new Step(Math.min(step.endOffset, endOffset), step.sizeBytes, step.untilMs))
+                        .toList(),
+                removedBy);
+    }
+
     /** What remains after a restore. */
     public Optional<KeptRecords> onlyReleased() {
         return with(steps.stream().filter(Step::isReleased));

@@ -27,6 +27,7 @@ public final class UndoCodec {
             KeptRecords.class, "records",
             Lowered.class, "lowered",
             Defaults.class, "defaults",
+            UndoEntry.Purged.class, "purged",
             InitialRetention.class, "initial");
 
     private UndoCodec() {}
@@ -83,6 +84,8 @@ public final class UndoCodec {
             writeLimits(out, kept.removedBy());
         } else if (entry instanceof Lowered lowered) {
             out.writeString(lowered.subject()).writeLong(lowered.untilMs());
+        } else if (entry instanceof UndoEntry.Purged purged) {
+            out.writeLong(purged.atMs()).writeInt(0); // the number of tagged fields
         } else if (entry instanceof Defaults defaults) {
             writeLimits(out, defaults.limits());
         } else {
@@ -116,6 +119,7 @@ public final class UndoCodec {
                         readLimits(in));
             case "lowered" -> new Lowered(in.readString(), in.readLong());
             case "defaults" -> new Defaults(readLimits(in));
+            case "purged" -> new UndoEntry.Purged(in.readLong());
             case "initial" -> new InitialRetention(in.readLong());
             default -> throw in.damaged("has the unknown kind " + kind);
         };

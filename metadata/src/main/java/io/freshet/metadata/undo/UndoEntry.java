@@ -12,6 +12,7 @@ public sealed interface UndoEntry
                 KeptRecords,
                 UndoEntry.Lowered,
                 UndoEntry.Defaults,
+                UndoEntry.Purged,
                 UndoEntry.InitialRetention {
     /** The subject of entries that exist once, or that apply to all topics. */
     String CLUSTER = "cluster";
@@ -40,6 +41,14 @@ public sealed interface UndoEntry
 
     /** Records that retention removes are kept while this entry exists. The subject is a topic ID or {@link #CLUSTER}. */
     record Lowered(String subject, long untilMs) implements UndoEntry {}
+
+    /** The latest purge, after which brokers erase all removed records. */
+    record Purged(long atMs) implements UndoEntry {
+        @Override
+        public Object subject() {
+            return CLUSTER;
+        }
+    }
 
     /** The default retention that a broker has reported last. */
     record Defaults(RetentionLimits limits) implements UndoEntry {

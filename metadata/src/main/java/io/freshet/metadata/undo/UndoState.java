@@ -89,6 +89,13 @@ public final class UndoState {
         return get(Lineage.class, topicId).map(Lineage::originalName);
     }
 
+    /** The wall time of the latest purge; 0 if there was none. */
+    public long purgedAtMs() {
+        return get(UndoEntry.Purged.class, UndoEntry.CLUSTER)
+                .map(UndoEntry.Purged::atMs)
+                .orElse(0L);
+    }
+
     public RetentionLimits defaults() {
         return get(Defaults.class, UndoEntry.CLUSTER).map(Defaults::limits).orElse(KAFKA_DEFAULTS);
     }

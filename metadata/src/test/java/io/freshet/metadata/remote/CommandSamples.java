@@ -256,6 +256,11 @@ final class CommandSamples extends DrawnValues {
                         new UndoCommandTypes.Restore(uuid(), limits()),
                         list(() ->
                                 new UndoCommandTypes.Restored(random.nextInt(), random.nextLong(), random.nextLong()))),
+                new Sample<>(
+                        UndoCommandTypes.MOVE_START,
+                        new UndoCommandTypes.MoveStart(
+                                random.nextLong(), random.nextInt(), random.nextLong(), random.nextLong()),
+                        Done.DONE),
                 new Sample<>(UndoCommandTypes.PURGE, list(this::uuid), Done.DONE),
                 new Sample<>(UndoCommandTypes.REPORT_RETENTION, limits(), Done.DONE),
                 new Sample<>(

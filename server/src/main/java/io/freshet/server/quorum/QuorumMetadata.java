@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * The quorum as storage sees it: the port of the storage module on a metadata node. What the node does not keep it asks from the
@@ -33,6 +34,19 @@ public record QuorumMetadata(MetadataNode node) implements StreamMetadata {
     @Override
     public boolean allowsStateBlocks() {
         return FreshetVersion.of(node.image()) >= FreshetVersion.SCALE;
+    }
+
+    @Override
+    public boolean allowsPagedIndexes() {
+        return FreshetVersion.of(node.image()) >= FreshetVersion.PAGED_INDEXES;
+    }
+
+    @Override
+    public boolean isInternal(long streamId) {
+        return node.manifests()
+                .partition(streamId)
+                .filter(partition -> Topic.isInternal(partition.topic()))
+                .isPresent();
     }
 
     @Override

@@ -132,13 +132,13 @@ final class CompactionPass {
     private SegmentGroup firstGroup(List<StreamSegment> segments, long maxSpanMs, LongPredicate isQuarantined) {
         StreamSegment first = segments.get(0);
         long sizeBytes = first.sizeBytes();
+        long maxTimestampMs = first.maxTimestampMs();
         int end = 1;
         while (end < segments.size() && !isQuarantined.test(first.objectId())) {
             StreamSegment next = segments.get(end);
             sizeBytes += next.sizeBytes();
-            // The maximum would not do: it advances with each merge, so the oldest records would never expire.
-            boolean isTooNew =
-                    first.minTimestampMs() >= 0 && next.minTimestampMs() - first.minTimestampMs() > maxSpanMs;
+            boolean isTooNew = SegmentGroup.delaysExpiry(maxTimestampMs, next, maxSpanMs);
+            maxTimestampMs = Math.max(maxTimestampMs, next.maxTimestampMs());
             if (sizeBytes > shape.maxSegmentBytes() || isTooNew || isQuarantined.test(next.objectId())) {
                 break;
             }

@@ -71,19 +71,30 @@ final class InputIndexes {
     }
 
     private CompletableFuture<Void> open(long objectId, boolean isFirst) {
-        return indexes.open(objectId)
-                .thenAccept(index -> {
-                    if (isFirst) {
-                        firstIndexBytes = index.heapBytes();
-                    }
-                    Objects.requireNonNull(positionsByObject.get(objectId))
-                            .forEach(position -> found[position] = find(index, position));
-                })
+        return findAll(Objects.requireNonNull(positionsByObject.get(objectId)), isFirst)
                 .whenComplete((nothing, error) -> {
                     if (error != null) {
                         failed.accept(objectId);
                     }
                 });
+    }
+
+    /** Opens the pages of one object one after another. Both they and {@code positions} are sorted by stream. */
+    private CompletableFuture<Void> findAll(List<Integer> positions, boolean isFirst) {
+        StreamSegment first = segments.get(positions.get(0));
+        return indexes.open(first.objectId(), first.streamId()).thenCompose(index -> {
+            if (isFirst) {
+                firstIndexBytes = index.heapBytes();
+            }
+            for (int i = 0; i < positions.size(); i++) {
+                StreamSegment next = segments.get(positions.get(i));
+                if (i > 0 && index.segment(next.streamId(), next.startOffset()).isEmpty()) {
+                    return findAll(positions.subList(i, positions.size()), false);
+                }
+                found[positions.get(i)] = find(index, positions.get(i));
+            }
+            return CompletableFuture.completedFuture(null);
+        });
     }
 
     private Input find(ObjectIndex index, int position) {

@@ -71,7 +71,8 @@ final class ObjectRewriter implements AutoCloseable {
             RewrittenChunks chunks = new RewrittenChunks(
                     rewrite,
                     transform,
-                    new ObjectEncoder(objectId, parts.brokerId(), config.shape().blockTargetBytes()),
+                    new ObjectEncoder(objectId, parts.brokerId(), config.shape().blockTargetBytes())
+                            .allowPages(parts.metadata().allowsPagedIndexes()),
                     inputs,
                     () -> requireGoingOn(beganNanos),
                     parts.executor(),

@@ -44,4 +44,12 @@ public record SegmentGroup(List<StreamSegment> inputs) {
         }
         return sum;
     }
+
+    /**
+     * Whether joining {@code next} to segments with this maximum timestamp could delay their expiry by {@code maxSpanMs} or more. The spans
+     * are fixed intervals of time, so that repeated merges do not add up.
+     */
+    public static boolean delaysExpiry(long maxTimestampMs, StreamSegment next, long maxSpanMs) {
+        return maxTimestampMs >= 0 && next.maxTimestampMs() / maxSpanMs > maxTimestampMs / maxSpanMs;
+    }
 }

@@ -37,7 +37,7 @@ public final class StreamRewriter implements AutoCloseable {
         boolean batches(ByteBuffer batches);
 
         /** All batches of {@code segment} have been seen. */
-        void ended(StreamSegment segment);
+        default void ended(StreamSegment segment) {}
     }
 
     /** Shows {@code visitor} all batches of adjacent {@code segments}; completes when it has seen them or wants no more. */
@@ -45,7 +45,10 @@ public final class StreamRewriter implements AutoCloseable {
         if (segments.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return scan(rewriter.read(new Rewrite(List.of(new SegmentGroup(segments))), SCAN_WINDOW_BYTES), visitor);
+        return scan(
+                rewriter.read(
+                        new Rewrite(List.of(new SegmentGroup(segments))), Math.min(SCAN_WINDOW_BYTES, memoryBytes / 4)),
+                visitor);
     }
 
     private CompletableFuture<Void> scan(InputBlocks inputs, Visitor visitor) {
@@ -79,21 +82,22 @@ public final class StreamRewriter implements AutoCloseable {
     public CompletableFuture<Long> recordCount(List<StreamSegment> segments) {
         CompletableFuture<Long> sum = CompletableFuture.completedFuture(0L);
         for (StreamSegment segment : segments) {
-            sum = sum.thenCompose(before -> indexes.open(segment.objectId()).thenApply(index -> {
-                var trailer = index.requireSegment(segment.streamId(), segment.startOffset());
-                long records = before;
-                for (int i = trailer.firstBlock(); i < trailer.endBlock(); i++) {
-                    records += index.blocks().get(i).recordCount();
-                }
-                return records;
-            }));
+            sum = sum.thenCompose(before -> indexes.open(segment.objectId(), segment.streamId())
+                    .thenApply(index -> {
+                        var trailer = index.requireSegment(segment.streamId(), segment.startOffset());
+                        long records = before;
+                        for (int i = trailer.firstBlock(); i < trailer.endBlock(); i++) {
+                            records += index.blocks().get(i).recordCount();
+                        }
+                        return records;
+                    }));
         }
         return sum;
     }
 
     /** The owner's state in the segment's trailer. */
     public CompletableFuture<SegmentCheckpoint> checkpoint(StreamSegment segment) {
-        return indexes.open(segment.objectId())
+        return indexes.open(segment.objectId(), segment.streamId())
                 .thenApply(index -> index.requireSegment(segment.streamId(), segment.startOffset())
                         .checkpoint());
     }
@@ -104,7 +108,11 @@ public final class StreamRewriter implements AutoCloseable {
      * replaced.
      */
     public CompletableFuture<Boolean> rewrite(List<StreamSegment> segments, BatchTransform transform) {
-        Rewrite rewrite = new Rewrite(List.of(new SegmentGroup(segments)));
+        return rewrite(new Rewrite(List.of(new SegmentGroup(segments))), transform);
+    }
+
+    /** The same for several streams. Completes with false if any of them was not replaced. */
+    CompletableFuture<Boolean> rewrite(Rewrite rewrite, BatchTransform transform) {
         return rewriter.start(rewrite, transform, memoryBytes)
                 .outcome()
                 .thenApply(outcome -> outcome.rejectedStreams().isEmpty());

@@ -4,7 +4,6 @@ package io.freshet.storage.format;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.StateBlock;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,20 +12,26 @@ final class IndexDecoder {
     private final ObjectFooter footer;
     private final ByteBuffer entries;
 
-    IndexDecoder(ObjectFooter footer, ByteBuffer entries) {
+    private final IndexPages.Page page;
+
+    IndexDecoder(ObjectFooter footer, IndexPages.Page page, ByteBuffer pageBytes) {
         this.footer = footer;
-        this.entries = entries.slice();
+        this.page = page;
+        this.entries = pageBytes.slice(page.trailerBytes(), page.blockCount() * ObjectFormat.INDEX_ENTRY_BYTES);
     }
 
-    List<BlockEntry> decode() {
-        if (ObjectFormat.crc(entries, 0, entries.limit()) != footer.indexCrc()) {
+    /** @param blocks empty, or the entries of all earlier pages */
+    void addTo(List<BlockEntry> blocks) {
+        if (ObjectFormat.crc(entries, 0, entries.limit()) != page.indexCrc()) {
             throw damaged("its CRC32C does not match");
         }
-        List<BlockEntry> blocks = new ArrayList<>(footer.blockCount());
-        long position = ObjectFormat.HEADER_BYTES;
-        BlockEntry previous = null;
-        for (int i = 0; i < footer.blockCount(); i++) {
+        long position = TailLayout.dataBlocksEnd(blocks);
+        BlockEntry previous = blocks.isEmpty() ? null : blocks.get(blocks.size() - 1);
+        for (int i = 0; i < page.blockCount(); i++) {
             BlockEntry entry = next();
+            if (previous == null && page.firstBlock() > 0) {
+                position = Math.max(position, entry.position());
+            }
             if (!isValid(entry, position, previous)) {
                 throw damaged("entry " + i + " is invalid: found " + entry + ", expected position " + position);
             }
@@ -37,7 +42,6 @@ final class IndexDecoder {
         if (position != footer.trailersPosition() && !footer.hasStateBlocks()) {
             throw damaged("blocks end at position " + position + " instead of " + footer.trailersPosition());
         }
-        return blocks;
     }
 
     private BlockEntry next() {
@@ -87,7 +91,9 @@ final class IndexDecoder {
             throw ObjectFormat.corrupt(
                     footer.objectId(), "trailers cover " + nextBlock + " of " + blocks.size() + " blocks");
         }
-        checkStateBlocks(footer, segments, TailLayout.dataBlocksEnd(blocks));
+        if (segments.size() == footer.segmentCount()) {
+            checkStateBlocks(footer, segments, TailLayout.dataBlocksEnd(blocks));
+        }
     }
 
     private static void checkStateBlocks(ObjectFooter footer, List<SegmentTrailer> segments, long startPosition) {
@@ -122,6 +128,7 @@ final class IndexDecoder {
 
     private RuntimeException damaged(String how) {
         return ObjectFormat.corrupt(
-                footer.objectId(), "index at position " + footer.indexPosition() + " is corrupt: " + how);
+                footer.objectId(),
+                "index at position " + (page.position() + page.trailerBytes()) + " is corrupt: " + how);
     }
 }

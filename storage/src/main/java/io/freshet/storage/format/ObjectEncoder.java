@@ -29,6 +29,7 @@ public final class ObjectEncoder {
     private final ArrayDeque<StateBlock> stateBlocks = new ArrayDeque<>();
     private long position;
     private long drainedBytes;
+    private boolean allowsPages;
     private @Nullable Walk walk;
     private @Nullable OpenBlock open;
 
@@ -54,6 +55,12 @@ public final class ObjectEncoder {
         this.brokerId = brokerId;
         this.blockTargetBytes = blockTargetBytes;
         append(header(slotTag));
+    }
+
+    /** Whether a large index is divided into {@link IndexPages}. Returns this encoder. */
+    public ObjectEncoder allowPages(boolean isAllowed) {
+        allowsPages = isAllowed;
+        return this;
     }
 
     /** Bytes laid out so far, without trailers and index. */
@@ -147,7 +154,7 @@ public final class ObjectEncoder {
             }
             append(ByteBuffer.wrap(loaded.bytes()));
         }
-        append(TailLayout.encode(objectId, brokerId, position, blocks, segments));
+        append(TailLayout.encode(objectId, brokerId, position, blocks, segments, allowsPages));
         return segments.stream().map(SegmentTrailer::segment).toList();
     }
 

@@ -46,7 +46,12 @@ public record ObjectFooter(
     }
 
     boolean hasStateBlocks() {
-        return version == ObjectFormat.STATE_BLOCKS_VERSION;
+        return version >= ObjectFormat.STATE_BLOCKS_VERSION;
+    }
+
+    /** If so, {@link #indexPosition} is that of the directory of {@link IndexPages}. */
+    public boolean isPaged() {
+        return version == ObjectFormat.PAGED_VERSION;
     }
 
     /** Bytes of trailers, index and footer. */
@@ -73,7 +78,7 @@ public record ObjectFooter(
             throw damaged(objectId, actualSizeBytes, "its CRC32C does not match");
         }
         int version = tail.getInt(start + 12);
-        if (version != ObjectFormat.VERSION && version != ObjectFormat.STATE_BLOCKS_VERSION) {
+        if (version < ObjectFormat.VERSION || version > ObjectFormat.PAGED_VERSION) {
             throw damaged(
                     objectId, actualSizeBytes, "version " + version + " is not supported by this version of Freshet");
         }
@@ -106,7 +111,9 @@ public record ObjectFooter(
                 && indexPosition <= footerPosition;
         boolean isCounted = blockCount >= 0
                 && segmentCount >= 0
-                && footerPosition - indexPosition == (long) blockCount * ObjectFormat.INDEX_ENTRY_BYTES
+                && (isPaged()
+                        ? (footerPosition - indexPosition) % IndexPages.ENTRY_BYTES == 0
+                        : footerPosition - indexPosition == (long) blockCount * ObjectFormat.INDEX_ENTRY_BYTES)
                 && (long) segmentCount * ObjectFormat.TRAILER_FIXED_BYTES <= indexPosition - trailersPosition;
         if (!isOrdered || !isCounted) {
             throw damaged(expectedObjectId, actualSizeBytes, "its positions and counts are inconsistent: " + this);

@@ -54,6 +54,10 @@ import java.util.zip.CRC32C;
 public final class ObjectFormat {
     public static final int VERSION = 1;
     public static final int STATE_BLOCKS_VERSION = 2;
+
+    /** See {@link IndexPages}. */
+    public static final int PAGED_VERSION = 3;
+
     public static final int HEADER_BYTES = 32;
     public static final int BLOCK_HEADER_BYTES = 32;
     public static final int INDEX_ENTRY_BYTES = 56;

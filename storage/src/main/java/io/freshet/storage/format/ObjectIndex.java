@@ -5,10 +5,11 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.storage.StateBlock;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The parsed tail of one object: what it holds, and where. Immutable. Decoding is total: all damage gives CORRUPT. */
+/** The parsed tail of one object, or one page of it: what it holds, and where. Immutable. Decoding is total: all damage gives CORRUPT. */
 public final class ObjectIndex {
     private static final int HEAP_BYTES_PER_BLOCK = 80;
     private static final int HEAP_BYTES_PER_SEGMENT = 240;
@@ -36,13 +37,8 @@ public final class ObjectIndex {
                     "tail at position " + footer.trailersPosition() + " has " + tail.remaining() + " of "
                             + footer.tailBytes() + " bytes");
         }
-        int start = tail.limit() - (int) footer.tailBytes();
-        int trailerBytes = (int) (footer.indexPosition() - footer.trailersPosition());
-        int indexBytes = footer.blockCount() * ObjectFormat.INDEX_ENTRY_BYTES;
-        ByteBuffer indexPart = tail.slice(start + trailerBytes, indexBytes);
-        List<BlockEntry> blocks = new IndexDecoder(footer, indexPart).decode();
-        ByteBuffer trailerPart = tail.slice(start, trailerBytes);
-        List<SegmentTrailer> segments = new TrailerDecoder(footer, trailerPart).decode();
+        List<BlockEntry> blocks = ObjectParts.blocks(footer, tail);
+        List<SegmentTrailer> segments = ObjectParts.segments(footer, tail);
         IndexDecoder.checkSegments(footer, segments, blocks);
         return new ObjectIndex(footer, segments, blocks);
     }
@@ -50,6 +46,15 @@ public final class ObjectIndex {
     /** Parses footer and tail of a whole object of {@code actualSizeBytes} from its last bytes. */
     public static ObjectIndex decode(long objectId, long actualSizeBytes, ByteBuffer tail) {
         return decode(ObjectFooter.decode(objectId, actualSizeBytes, tail), tail);
+    }
+
+    /** Parses one page, which starts at position 0 of {@code bytes}. Its blocks are numbered from 0. */
+    public static ObjectIndex decodePage(ObjectFooter footer, IndexPages.Page page, ByteBuffer bytes) {
+        List<BlockEntry> blocks = new ArrayList<>();
+        new IndexDecoder(footer, page, bytes).addTo(blocks);
+        List<SegmentTrailer> segments = new TrailerDecoder(footer, page, bytes, page.firstBlock()).decode();
+        IndexDecoder.checkSegments(footer, segments, blocks);
+        return new ObjectIndex(footer, segments, blocks);
     }
 
     public long objectId() {

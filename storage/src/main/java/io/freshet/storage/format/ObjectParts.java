@@ -3,6 +3,7 @@ package io.freshet.storage.format;
 
 import io.freshet.storage.StateBlock;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,16 +46,18 @@ public final class ObjectParts {
 
     /** The index's entries, from the last bytes of the object, at least {@link ObjectFooter#tailBytes()} of them. */
     public static List<BlockEntry> blocks(ObjectFooter footer, ByteBuffer tail) {
-        int start = tail.limit() - (int) (footer.objectSizeBytes() - footer.indexPosition());
-        return new IndexDecoder(footer, tail.slice(start, footer.blockCount() * ObjectFormat.INDEX_ENTRY_BYTES))
-                .decode();
+        List<BlockEntry> blocks = new ArrayList<>();
+        for (IndexPages.Page page : IndexPages.decode(footer, tail).pages()) {
+            new IndexDecoder(footer, page, page.in(footer, tail)).addTo(blocks);
+        }
+        return blocks;
     }
 
     /** The trailers, from the last bytes of the object, at least {@link ObjectFooter#tailBytes()} of them. */
     public static List<SegmentTrailer> segments(ObjectFooter footer, ByteBuffer tail) {
-        int start = tail.limit() - (int) footer.tailBytes();
-        int trailerBytes = (int) (footer.indexPosition() - footer.trailersPosition());
-        return new TrailerDecoder(footer, tail.slice(start, trailerBytes)).decode();
+        return IndexPages.decode(footer, tail).pages().stream()
+                .flatMap(page -> new TrailerDecoder(footer, page, page.in(footer, tail), 0).decode().stream())
+                .toList();
     }
 
     /** Checks that the trailers and the index of one object agree. */

@@ -10,23 +10,28 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the trailers of one object, in order. Lengths are checked against the bytes that are left before use. */
+/** Reads the trailers of one page, in order. Lengths are checked against the bytes that are left before use. */
 final class TrailerDecoder {
     private final ObjectFooter footer;
     private final ByteBuffer trailers;
 
-    /** {@code trailers} are the bytes between the footer's trailers position and index position. */
-    TrailerDecoder(ObjectFooter footer, ByteBuffer trailers) {
+    private final IndexPages.Page page;
+    private final int blockBase;
+
+    /** @param blockBase is subtracted from the block numbers */
+    TrailerDecoder(ObjectFooter footer, IndexPages.Page page, ByteBuffer pageBytes, int blockBase) {
         this.footer = footer;
-        this.trailers = trailers.slice();
+        this.page = page;
+        this.blockBase = blockBase;
+        this.trailers = pageBytes.slice(0, page.trailerBytes());
     }
 
     List<SegmentTrailer> decode() {
-        if (ObjectFormat.crc(trailers, 0, trailers.limit()) != footer.trailersCrc()) {
+        if (ObjectFormat.crc(trailers, 0, trailers.limit()) != page.trailersCrc()) {
             throw damaged("their CRC32C does not match");
         }
-        List<SegmentTrailer> decoded = new ArrayList<>(footer.segmentCount());
-        for (int i = 0; i < footer.segmentCount(); i++) {
+        List<SegmentTrailer> decoded = new ArrayList<>(page.segmentCount());
+        for (int i = 0; i < page.segmentCount(); i++) {
             decoded.add(next());
         }
         if (trailers.hasRemaining()) {
@@ -42,7 +47,7 @@ final class TrailerDecoder {
         long endOffset = trailers.getLong();
         long checkpointEnd = trailers.getLong();
         long dataBytes = trailers.getLong();
-        int firstBlock = trailers.getInt();
+        int firstBlock = trailers.getInt() - blockBase;
         int blockCount = trailers.getInt();
         long minTimestampMs = trailers.getLong();
         long maxTimestampMs = trailers.getLong();
@@ -120,7 +125,6 @@ final class TrailerDecoder {
     private RuntimeException damaged(String how) {
         return ObjectFormat.corrupt(
                 footer.objectId(),
-                "trailers at position " + footer.trailersPosition() + ", byte " + trailers.position()
-                        + ", are corrupt: " + how);
+                "trailers at position " + page.position() + ", byte " + trailers.position() + ", are corrupt: " + how);
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Gives reads that are not from the tail a common rate, so that a replay does not slow produces. The rate grows as long as no
  * more of the tail's requests are slow than without any replay ({@link TailLatencyBaseline}), and shrinks as soon as more are; when there
- * have been none for a second it doubles. What is slow at the least rate is not the replay's doing, and becomes usual. Reads
+ * have been none for a second it doubles. If the minimum rate does not help, the replay is not the cause, and the baseline is learned again. Reads
  * are admitted first come first served, so that many readers get equal shares; none waits longer than the bytes before it take
  * at the rate. State is guarded by this object's lock.
  */
@@ -31,7 +31,11 @@ public final class CatchUpThrottle implements AutoCloseable {
     /** What is usual follows the last 5 s without a replay: a rough start, or a disturbance, should not excuse what comes later. */
     private static final double FORGOTTEN = 0.02;
 
-    private static final double WEIGHT_AT_LEAST_RATE = 0.0005;
+    /** How long requests must stay slow at the minimum rate before the baseline is discarded. */
+    private static final int FUTILE_TICKS = 20;
+
+    /** Other signs count only from this many bounds below the first one's threshold: an eighth of it, with the server's histograms. */
+    private static final int RELEVANT_BOUNDS = 6;
     /** A tail without requests for so many ticks is none; for fewer it may be a stall. */
     private static final int SILENT_TICKS = 10;
     /** So few bytes in a tick are no replay. */
@@ -50,6 +54,7 @@ public final class CatchUpThrottle implements AutoCloseable {
     private long tickBytes;
     private int idleTicks;
     private int silentTicks;
+    private int futileTicks;
 
     /**
      * Requests of the tail, by how long they took.
@@ -100,7 +105,7 @@ public final class CatchUpThrottle implements AutoCloseable {
 
     /**
      * @param signs what suffers when the tail does, requests since the start by kind; the first kind are those of the tail
-     *     itself. Called ten times a second
+     *     itself. All have the same bounds. Called ten times a second
      */
     public CatchUpThrottle(
             Clock clock, Scheduler scheduler, List<Supplier<TailRequests>> signs, MeterRegistry registry) {
@@ -157,6 +162,7 @@ public final class CatchUpThrottle implements AutoCloseable {
 
     private synchronized void tick() {
         signs.forEach(Sign::check);
+        int ticks = Math.min(SILENT_TICKS, silentTicks + 1);
         boolean isIdle = tickBytes <= QUIET_BYTES && freeAtNanos <= clock.nanoTime();
         idleTicks = isIdle ? idleTicks + 1 : 0;
         silentTicks = signs.get(0).requests.count() > 0 ? 0 : silentTicks + 1;
@@ -164,33 +170,43 @@ public final class CatchUpThrottle implements AutoCloseable {
         if (silentTicks > 0) {
             rate = silentTicks >= SILENT_TICKS ? Math.min(MAX_RATE, rate * 2) : rate;
         } else if (idleTicks >= 3) {
-            learn(1);
+            learn();
             rate = Math.min(rate, FIRST_RATE);
         } else if (!signs.get(0).usual.isKnown()) {
-            learn(1);
+            learn();
         } else {
-            steer();
-            if (rate <= MIN_RATE) {
-                learn(WEIGHT_AT_LEAST_RATE);
-            }
+            steer(ticks);
+        }
+        if (!isIdle && !signs.get(0).usual.isKnown()) {
+            // There is no evidence that the limit helps.
+            rate = Math.min(MAX_RATE, rate * Math.exp(GAIN));
         }
     }
 
-    private void learn(double weight) {
-        signs.forEach(sign -> sign.usual.learn(sign.requests, weight, FORGOTTEN));
+    private void learn() {
+        signs.forEach(sign -> sign.usual.learn(sign.requests, FORGOTTEN));
     }
 
-    private void steer() {
+    /** @param ticks those since the last one with requests */
+    private void steer(int ticks) {
         double slow = 0;
         double tolerated = 0;
+        int minBound = signs.get(0).usual.bound(0) - RELEVANT_BOUNDS;
         for (Sign sign : signs) {
             if (sign.usual.isKnown()) {
-                slow += sign.usual.slow(sign.requests);
-                tolerated += sign.usual.tolerated(sign.requests);
+                slow += sign.usual.slow(sign.requests, minBound);
+                tolerated += sign.usual.tolerated(sign.requests, minBound);
+            } else {
+                sign.usual.learn(sign.requests, FORGOTTEN);
             }
         }
-        double change = Math.max(-MAX_DECREASE, GAIN * (1 - slow / Math.max(tolerated, Double.MIN_NORMAL)));
+        double change = Math.max(-MAX_DECREASE, GAIN * (ticks - slow / Math.max(tolerated, Double.MIN_NORMAL)));
         rate = Math.max(MIN_RATE, Math.min(MAX_RATE, rate * Math.exp(change)));
+        futileTicks = rate < 1.5 * MIN_RATE ? futileTicks + ticks : 0;
+        if (rate <= MIN_RATE && futileTicks >= FUTILE_TICKS) {
+            futileTicks = 0;
+            signs.forEach(sign -> sign.usual.forget());
+        }
     }
 
     /** Ends the adjustment; reads are admitted at the last rate. */

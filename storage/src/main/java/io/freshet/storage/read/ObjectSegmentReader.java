@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,24 +36,32 @@ public final class ObjectSegmentReader implements SegmentReader {
     private final IndexCache indexes;
     private final BlockCache blocks;
     private final ReadAhead readAhead;
+    private final LongPredicate isInternal;
+    private final int blockTargetBytes;
     private final @Nullable CatchUpThrottle pace;
 
     /** Reads as fast as it can; see the other constructor. */
     public ObjectSegmentReader(IndexCache indexes, BlockCache ownedBlocks, Clock clock, long maxReadAheadBytes) {
-        this(indexes, ownedBlocks, clock, maxReadAheadBytes, null);
+        this(indexes, ownedBlocks, clock, maxReadAheadBytes, null, streamId -> false, 0);
     }
 
     /**
      * @param ownedBlocks closed with this reader
      * @param maxReadAheadBytes the maximum window of a sequential reader; 0 disables read-ahead
      * @param pace what holds reads up in favour of the tail; null if nothing does
+     * @param isInternal selects the streams that are never throttled
+     * @param uploadBlockBytes the target size of the blocks of uploads; compaction uses the default
      */
     public ObjectSegmentReader(
             IndexCache indexes,
             BlockCache ownedBlocks,
             Clock clock,
             long maxReadAheadBytes,
-            @Nullable CatchUpThrottle pace) {
+            @Nullable CatchUpThrottle pace,
+            LongPredicate isInternal,
+            int uploadBlockBytes) {
+        this.blockTargetBytes = Math.max(uploadBlockBytes, ObjectFormat.DEFAULT_BLOCK_TARGET_BYTES);
+        this.isInternal = isInternal;
         this.pace = pace;
         this.indexes = indexes;
         this.blocks = ownedBlocks;
@@ -81,9 +90,19 @@ public final class ObjectSegmentReader implements SegmentReader {
         if (offset >= limit || (maxBytes <= 0 && !minOneBatch)) {
             return CompletableFuture.completedFuture(StreamRead.EMPTY);
         }
-        ReadRequest request = new ReadRequest(segment.streamId(), offset, maxBytes, limit, minOneBatch, following);
+        ReadRequest request = new ReadRequest(
+                segment.streamId(),
+                offset,
+                maxBytes,
+                limit,
+                minOneBatch,
+                following,
+                readAhead.goal(segment.streamId(), offset, endOffset),
+                blockTargetBytes);
         CatchUpThrottle pace = this.pace;
-        if (pace == null) {
+        if (pace == null
+                || (pace.isDelaying()
+                        && (offset < request.goal().dueOffset() || isInternal.test(segment.streamId())))) {
             return read(segment, request);
         }
         int room = Math.min(maxBytes, PACED_BYTES);
@@ -94,7 +113,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     }
 
     private CompletableFuture<StreamRead> read(StreamSegment segment, ReadRequest request) {
-        return indexes.open(segment.objectId()).thenCompose(index -> {
+        return indexes.open(segment.objectId(), segment.streamId()).thenCompose(index -> {
             SegmentTrailer trailer = index.requireSegment(segment.streamId(), segment.startOffset());
             return new SegmentRead(blocks, readAhead, index, trailer, request).start();
         });
@@ -103,16 +122,19 @@ public final class ObjectSegmentReader implements SegmentReader {
     @Override
     public StreamRead readCached(
             StreamSegment segment, List<StreamSegment> following, long offset, int maxBytes, long endOffset) {
-        ObjectIndex index = indexes.known(segment.objectId());
-        if (index == null || (pace != null && pace.isDelaying())) {
+        ObjectIndex index = indexes.known(segment.objectId(), segment.streamId());
+        CatchUpGoal goal = readAhead.goal(segment.streamId(), offset, endOffset);
+        boolean isDelaying = pace != null && pace.isDelaying();
+        if (index == null || (isDelaying && offset >= goal.dueOffset())) {
             return StreamRead.EMPTY;
         }
         long limit = Math.min(endOffset, segment.endOffset());
-        ReadRequest request = new ReadRequest(segment.streamId(), offset, maxBytes, limit, false, following);
+        ReadRequest request =
+                new ReadRequest(segment.streamId(), offset, maxBytes, limit, false, following, goal, blockTargetBytes);
         StreamRead read = index.segment(segment.streamId(), segment.startOffset())
                 .map(trailer -> new SegmentRead(blocks, readAhead, index, trailer, request).takeCached())
                 .orElse(StreamRead.EMPTY);
-        if (pace != null) {
+        if (pace != null && !isDelaying) {
             pace.charge(read.sizeBytes());
         }
         return read;
@@ -126,7 +148,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     @Override
     public CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(
             StreamSegment segment, long fromOffset, long timestampMs) {
-        return indexes.open(segment.objectId()).thenCompose(index -> {
+        return indexes.open(segment.objectId(), segment.streamId()).thenCompose(index -> {
             SegmentTrailer trailer = index.requireSegment(segment.streamId(), segment.startOffset());
             int block = index.blockAt(trailer, fromOffset);
             return firstBatch(index, trailer, block, fromOffset, timestampMs);
@@ -169,14 +191,14 @@ public final class ObjectSegmentReader implements SegmentReader {
 
     @Override
     public CompletableFuture<SegmentCheckpoint> checkpoint(StreamSegment segment) {
-        return indexes.open(segment.objectId())
+        return indexes.open(segment.objectId(), segment.streamId())
                 .thenApply(index -> index.requireSegment(segment.streamId(), segment.startOffset())
                         .checkpoint());
     }
 
     @Override
     public void prepare(StreamSegment segment) {
-        indexes.open(segment.objectId()).thenAccept(index -> {
+        indexes.open(segment.objectId(), segment.streamId()).thenAccept(index -> {
             Optional<SegmentTrailer> trailer = index.segment(segment.streamId(), segment.startOffset());
             trailer.ifPresent(held -> {
                 int first = index.blockAt(held, segment.startOffset());
@@ -189,7 +211,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     @Override
     public List<CachedRange> cached(StreamSegment segment) {
         List<CachedRange> ranges = new ArrayList<>();
-        ObjectIndex index = indexes.known(segment.objectId());
+        ObjectIndex index = indexes.known(segment.objectId(), segment.streamId());
         if (index == null) {
             return ranges;
         }

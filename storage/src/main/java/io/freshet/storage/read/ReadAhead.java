@@ -46,6 +46,13 @@ final class ReadAhead {
         return readers.at(streamId, offset);
     }
 
+    CatchUpGoal goal(long streamId, long offset, long logEndOffset) {
+        Sequence previous = readers.at(streamId, offset);
+        return previous == null
+                ? new CatchUpGoal(logEndOffset, offset)
+                : previous.goal().advance(offset, logEndOffset);
+    }
+
     /** Counts a reader at {@code offset} before its first read. Returns whether blocks have been requested ahead of it. */
     boolean expect(long streamId, long offset) {
         Sequence sequence = readers.expect(streamId, offset);
@@ -91,7 +98,7 @@ final class ReadAhead {
                 request.streamId(),
                 request.offset(),
                 at.nextOffset(),
-                new Sequence(index.objectId(), at.block(), at.position(), windowBytes, aheadBytes),
+                new Sequence(index.objectId(), at.block(), at.position(), windowBytes, aheadBytes, request.goal()),
                 at.block() >= segment.endBlock() && request.following().isEmpty());
     }
 
@@ -122,7 +129,7 @@ final class ReadAhead {
                     break;
                 }
                 distanceBytes += next.sizeBytes();
-                ObjectIndex opened = indexes.openAhead(next.objectId());
+                ObjectIndex opened = indexes.openAhead(next.objectId(), next.streamId());
                 continues = continues && opened != null && request(opened, next);
             }
             return restBytes + coveredBytes;

@@ -55,7 +55,7 @@ final class SegmentRead {
     }
 
     CompletableFuture<StreamRead> start() {
-        if (block < segment.endBlock()) {
+        if (block < segment.endBlock() && !isTooLarge()) {
             takeWhatIsThere(cache.acquire(index, block, wantedEnd(), readAhead::isNeededSoon));
         } else {
             finish();
@@ -80,7 +80,18 @@ final class SegmentRead {
     private boolean wantsBlock() {
         return !isFull
                 && block < segment.endBlock()
+                && !isTooLarge()
                 && index.blocks().get(block).baseOffset() < request.endOffset();
+    }
+
+    /** Whether the index shows that nothing of the next block fits, so that loading it is pointless. */
+    private boolean isTooLarge() {
+        BlockEntry entry = index.blocks().get(block);
+        boolean isOneBatch =
+                entry.sizeBytes() > request.blockTargetBytes() || entry.endOffset() - entry.baseOffset() == 1;
+        return isOneBatch
+                && entry.dataBytes() > request.maxBytes() - takenBytes
+                && !(request.minOneBatch() && slices.isEmpty());
     }
 
     private void resume() {

@@ -38,7 +38,7 @@ final class SequentialReaders {
      * @param windowBytes how far to read ahead; 0 after the first read
      * @param aheadBytes how much of the window has been requested and not read yet
      */
-    record Sequence(long objectId, int block, int position, long windowBytes, long aheadBytes) {}
+    record Sequence(long objectId, int block, int position, long windowBytes, long aheadBytes, CatchUpGoal goal) {}
 
     SequentialReaders(Clock clock) {
         this.clock = clock;

@@ -18,21 +18,22 @@ final class TailLatencyBaseline {
     private double count;
     private double[] above = new double[0];
 
-    /**
-     * Takes {@code requests} for usual ones; they have {@code weight}, and as much of what was known before is forgotten.
-     *
-     * @param forgotten share of what is known that goes when the weight is 1
-     */
-    void learn(CatchUpThrottle.TailRequests requests, double weight, double forgotten) {
+    /** Takes {@code requests} for usual ones, and discards the share {@code forgotten} of the earlier ones. */
+    void learn(CatchUpThrottle.TailRequests requests, double forgotten) {
         if (above.length != requests.bounds()) {
             above = new double[requests.bounds()];
             count = 0;
         }
-        double kept = 1 - forgotten * weight;
-        count = count * kept + requests.count() * weight;
+        double kept = 1 - forgotten;
+        count = count * kept + requests.count();
         for (int i = 0; i < above.length; i++) {
-            above[i] = above[i] * kept + requests.above(i) * weight;
+            above[i] = above[i] * kept + requests.above(i);
         }
+    }
+
+    void forget() {
+        count = 0;
+        above = new double[0];
     }
 
     boolean isKnown() {
@@ -40,20 +41,21 @@ final class TailLatencyBaseline {
     }
 
     /** How many of {@code requests} are slow. */
-    double slow(CatchUpThrottle.TailRequests requests) {
-        int bound = bound();
+    double slow(CatchUpThrottle.TailRequests requests, int minBound) {
+        int bound = bound(minBound);
         return bound < requests.bounds() ? requests.above(bound) : 0;
     }
 
     /** How many of {@code requests} may be slow; more are too many. */
-    double tolerated(CatchUpThrottle.TailRequests requests) {
-        int bound = bound();
+    double tolerated(CatchUpThrottle.TailRequests requests, int minBound) {
+        int bound = bound(minBound);
         double usual = bound < above.length ? above[bound] / count : 0;
         return Math.max(MIN_ALLOWED_SHARE, TOLERATED * usual) * requests.count();
     }
 
-    private int bound() {
-        int bound = 0;
+    /** The number of the bound above which a request is slow. */
+    int bound(int minBound) {
+        int bound = Math.max(0, minBound);
         while (bound < above.length && above[bound] > SLOW_SHARE * count) {
             bound++;
         }

@@ -216,19 +216,26 @@ final class OpenStream implements StreamLog {
                             + ": its durable end offset is " + tail.durableEndOffset()));
         }
         chains.prepareTrim(newStartOffset);
-        if (needsUpload(newStartOffset)) {
+        if (trimNeedsUpload(newStartOffset)) {
             return parts.uploader().uploadNow().thenCompose(nothing -> trimCommitted(newStartOffset));
         }
         return trimCommitted(newStartOffset);
     }
 
     /** The quorum knows only committed offsets, and only a committed checkpoint can be copied. */
-    private boolean needsUpload(long newStartOffset) {
+    @Override
+    public boolean trimNeedsUpload(long newStartOffset) {
         return newStartOffset > tail.committedEndOffset() || chains.hasUncommittedDependent(newStartOffset);
     }
 
+    @Override
+    public CompletableFuture<Void> trimOlderSegments(long offset) {
+        chains.prepareTrim(offset);
+        return trim(Math.min(offset, chains.committedRoot() - 1));
+    }
+
     private CompletableFuture<Void> trimCommitted(long newStartOffset) {
-        if (needsUpload(newStartOffset)) {
+        if (trimNeedsUpload(newStartOffset)) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Stream " + streamId() + " is uploaded only up to offset " + tail.committedEndOffset()

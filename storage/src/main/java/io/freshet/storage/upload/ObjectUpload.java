@@ -150,7 +150,8 @@ final class ObjectUpload {
 
     private EncodedObject encodeAll(long objectId, List<SegmentRun> contents) {
         ObjectEncoder encoder = new ObjectEncoder(
-                objectId, parts.storage().brokerId(), parts.config().blockTargetBytes());
+                        objectId, parts.storage().brokerId(), parts.config().blockTargetBytes())
+                .allowPages(parts.storage().metadata().allowsPagedIndexes());
         for (SegmentRun run : contents) {
             encoder.add(run.content());
         }

@@ -146,7 +146,7 @@ class CompactionPlannerTest {
     @Test
     void reclaimingCopiesASegmentThatCannotBeMergedOnlyOnce() {
         PlannedBroker broker = new PlannedBroker(2);
-        broker.maxSpanMs = 0;
+        broker.maxSpanMs = 1;
         for (int i = 0; i < 7; i++) {
             broker.upload(stream -> stream == 0 ? KIB : 4 * KIB);
         }

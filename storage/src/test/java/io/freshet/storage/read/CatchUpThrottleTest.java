@@ -73,7 +73,7 @@ class CatchUpThrottleTest {
     @Test
     void shrinksWhenTheTailSlowsDownAndGrowsAgain() {
         tail(3000, 2);
-        replay(5000, rate -> 10);
+        replay(1500, rate -> 10);
         assertThat(pace.bytesPerSecond()).isEqualTo(CatchUpThrottle.MIN_RATE);
         assertThat(registry.counter("freshet.catchup.delayed.reads").count()).isPositive();
         replay(10_000, rate -> 2);
@@ -90,16 +90,16 @@ class CatchUpThrottleTest {
     @Test
     void aFewMoreSlowRequestsAreEnoughToShrink() {
         tail(10_000, 2);
-        replay(10_000, rate -> requests % 25 == 24 ? 30 : 2);
+        replay(1500, rate -> requests % 25 == 24 ? 30 : 2);
         assertThat(pace.bytesPerSecond()).isLessThan(CatchUpThrottle.FIRST_RATE * 0.75);
     }
 
     @Test
     void whatIsSlowAtTheMinimumRateBecomesUsual() {
         tail(3000, 2);
-        replay(10_000, rate -> 10);
+        replay(1500, rate -> 10);
         assertThat(pace.bytesPerSecond()).isEqualTo(CatchUpThrottle.MIN_RATE);
-        replay(300_000, rate -> 10);
+        replay(5000, rate -> 10);
         assertThat(pace.bytesPerSecond()).isGreaterThan(2 * CatchUpThrottle.MIN_RATE);
     }
 
@@ -107,14 +107,14 @@ class CatchUpThrottleTest {
     void loopsThatComeLateCountToo() {
         tail(10_000, 2);
         probeMs = 10;
-        replay(5000, rate -> 2);
+        replay(1500, rate -> 2);
         assertThat(pace.bytesPerSecond()).isEqualTo(CatchUpThrottle.MIN_RATE);
     }
 
     @Test
     void aStalledTailIsNoMissingTail() {
         tail(3000, 2);
-        replay(5000, rate -> 10);
+        replay(1500, rate -> 10);
         sim.advance(500);
         assertThat(pace.bytesPerSecond()).isEqualTo(CatchUpThrottle.MIN_RATE);
         sim.advance(5000);
@@ -146,10 +146,10 @@ class CatchUpThrottleTest {
                     turns[i] = pace.admit(MIB);
                 }
             }
-            tail(10, 10);
+            tail(10, pace.bytesPerSecond() > 60 * MIB ? 30 : 10);
         }
         for (long one : bytes) {
-            assertThat(one).isBetween(10L * MIB, 40L * MIB);
+            assertThat(one).isGreaterThan(10L * MIB).isBetween(bytes[0] * 9 / 10, bytes[0] * 11 / 10);
         }
     }
 

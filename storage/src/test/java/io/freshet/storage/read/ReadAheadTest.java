@@ -177,7 +177,7 @@ class ReadAheadTest {
     @Test
     void aLargeLoadReadsWholePagesWithinItsObject() {
         store(1, 1, 800);
-        CompletableFuture<ObjectIndex> opened = indexCache.open(1);
+        CompletableFuture<ObjectIndex> opened = indexCache.open(1, 1);
         respond();
         ObjectIndex index = opened.join();
         int blocks = index.blocks().size();
@@ -242,7 +242,8 @@ class ReadAheadTest {
         SimRuntime sim = new SimRuntime(1000);
         try (CatchUpThrottle throttle =
                 new CatchUpThrottle(sim, sim, List.of(() -> CatchUpThrottle.TailRequests.NONE), meters)) {
-            ObjectSegmentReader throttled = new ObjectSegmentReader(indexCache, cache, sim, 0, throttle);
+            ObjectSegmentReader throttled =
+                    new ObjectSegmentReader(indexCache, cache, sim, 0, throttle, stream -> false, 0);
             IntSupplier readBytes = () -> {
                 StreamRead read = throttled.readCached(segment, List.of(), 0, 1 << 20, Long.MAX_VALUE);
                 int sizeBytes = read.sizeBytes();
@@ -254,6 +255,30 @@ class ReadAheadTest {
             assertThat(readBytes.getAsInt()).isZero();
             sim.advance(1);
             assertThat(readBytes.getAsInt()).isEqualTo(16 * BATCH_BYTES);
+        }
+    }
+
+    @Test
+    void coordinatorsAndReadersThatFallBehindAreNotThrottled() {
+        store(1, 1, 16);
+        replay();
+        StreamSegment segment = streams.get(0).segments.get(0);
+        SimRuntime sim = new SimRuntime(1000);
+        try (CatchUpThrottle throttle =
+                new CatchUpThrottle(sim, sim, List.of(() -> CatchUpThrottle.TailRequests.NONE), meters)) {
+            ObjectSegmentReader clients =
+                    new ObjectSegmentReader(indexCache, cache, sim, 0, throttle, stream -> false, 0);
+            ObjectSegmentReader internal =
+                    new ObjectSegmentReader(indexCache, cache, sim, 0, throttle, stream -> true, 0);
+            StreamRead first = clients.read(segment, 0, 1, 1_000, true).join();
+            first.release();
+            throttle.charge(1 << 30);
+
+            assertThat(clients.read(segment, first.endOffset(), 1, 1_000, true)).isNotDone();
+            assertThat(clients.read(segment, first.endOffset(), 1, 2_000, true).thenAccept(StreamRead::release))
+                    .isCompleted();
+            assertThat(internal.read(segment, 0, 1, 1_000, true).thenAccept(StreamRead::release))
+                    .isCompleted();
         }
     }
 
@@ -292,12 +317,12 @@ class ReadAheadTest {
         }
         IndexCache indexes = new IndexCache(store, 16 << 20, hintBytes, meters);
         for (long id = 2; id <= 100; id++) {
-            indexes.openAhead(id);
+            indexes.openAhead(id, 1);
         }
         assertThat(store.reads).hasValue(32);
-        CompletableFuture<?> demanded = indexes.open(1);
+        CompletableFuture<?> demanded = indexes.open(1, 1);
         for (long id = 101; id <= 200; id++) {
-            indexes.open(id);
+            indexes.open(id, 1);
         }
         assertThat(store.readBytes.get()).isLessThan(34L * hintBytes);
 
@@ -305,7 +330,7 @@ class ReadAheadTest {
         assertThat(demanded).isCompleted();
         int readsBefore = store.reads.get();
         for (long id = 2; id <= 100; id++) {
-            indexes.openAhead(id);
+            indexes.openAhead(id, 1);
         }
         assertThat(store.reads).as("failed openings free their share too").hasValue(readsBefore + 32);
         respond();

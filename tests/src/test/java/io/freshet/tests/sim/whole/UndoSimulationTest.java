@@ -99,8 +99,12 @@ class UndoSimulationTest {
 
     @Test
     void findsKeptRecordsThatAreTrimmed() {
-        Sabotage sabotage = onBrokers((real, node) ->
-                new UndoAccess(real.state(), real.defaults(), keep -> CompletableFuture.completedFuture(false)));
+        Sabotage sabotage = onBrokers((real, node) -> new UndoAccess(
+                real.state(),
+                real.defaults(),
+                keep -> CompletableFuture.completedFuture(false),
+                real.allowsDeferredTrims(),
+                real.moveStart()));
         requireFound(4, "is trimmed, but must keep", QuorumSabotage.NONE, sabotage);
     }
 
@@ -156,8 +160,12 @@ class UndoSimulationTest {
 
     /** Partitions do not see the entries of this kind. */
     private static Sabotage ignoring(Class<? extends UndoEntry> kind) {
-        return onBrokers(
-                (real, node) -> new UndoAccess(() -> without(node.undo(), kind), real.defaults(), real.keep()));
+        return onBrokers((real, node) -> new UndoAccess(
+                () -> without(node.undo(), kind),
+                real.defaults(),
+                real.keep(),
+                real.allowsDeferredTrims(),
+                real.moveStart()));
     }
 
     private static UndoState without(UndoState state, Class<? extends UndoEntry> kind) {
