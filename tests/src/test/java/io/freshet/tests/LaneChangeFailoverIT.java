@@ -15,10 +15,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,11 +60,12 @@ class LaneChangeFailoverIT {
                     .atMost(TIMEOUT)
                     .until(body, json -> json.contains("\"waiting\":1"));
 
-            // Deleting records uploads them first.
-            cluster.admin
-                    .deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(1)))
-                    .all()
-                    .get();
+            // This exceeds storage.upload.bytes.
+            try (KafkaProducer<byte[], byte[]> producer = new Clients(cluster.bootstrap()).producer(Map.of())) {
+                for (int i = 0; i < 6; i++) {
+                    producer.send(new ProducerRecord<>("orders", new byte[900_000]));
+                }
+            }
 
             await().atMost(TIMEOUT).until(body, json -> json.contains("\"waiting\":0"));
         }

@@ -13,9 +13,6 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Removes the records below a partition's start offset from its first segment. Used by one thread at a time. */
 public final class TrimmedBatches implements BatchTransform {
-    /** The year 2200. Timestamps are stored relative to it, and some clients compute with nanoseconds or floating-point numbers. */
-    private static final long HORIZON_MS = 7_258_118_400_000L;
-
     private final long startOffset;
 
     public TrimmedBatches(long startOffset) {
@@ -53,10 +50,10 @@ public final class TrimmedBatches implements BatchTransform {
         return true;
     }
 
-    /** Kafka's filter gives a batch with tombstones a delete horizon. This one is never reached, so they stay until retention removes them. */
+    /** Without a time, Kafka's filter sets no delete horizon. That is left to the log cleaner. */
     private final class FromStart extends MemoryRecords.RecordFilter {
         FromStart() {
-            super(HORIZON_MS, 0);
+            super(RecordBatch.NO_TIMESTAMP, 0);
         }
 
         @Override

@@ -85,8 +85,10 @@ final class LogStart {
         if (kept == null) {
             return 0;
         }
-        boolean isDeferred = kept.last().isReleased() && kept.last().sizeBytes() == 0 && !partition.isFailed();
-        return isDeferred ? sizeBytes(stream.startOffset(), offset()) : kept.sizeBytes(stream.startOffset());
+        // A deferred trim has no size in the quorum. The stream's size includes all of its first segment.
+        KeptRecords.Step first = kept.steps().get(0);
+        boolean isDeferred = first.isReleased() && first.sizeBytes() == 0 && !partition.isFailed();
+        return kept.sizeBytes(stream.startOffset()) + (isDeferred ? sizeBytes(0, first.endOffset()) : 0);
     }
 
     /**

@@ -76,17 +76,17 @@ final class ShareLogReader implements LogReader {
             boolean readRemote) {
         CompletableFuture<LinkedHashMap<TopicIdPartition, LogReadResult>> all =
                 CompletableFuture.completedFuture(new LinkedHashMap<>());
-        Budget budget = new Budget(ShareFetchParams.recordsToRead(params));
         ResponseMemory.Account memory = ShareFetchParams.memory(params);
         int roomBytes = memory.maxBytes();
         int expectedBytes = Math.max(0, Math.min(roomBytes, params.maxBytes));
         memory.expect(expectedBytes);
+        Budget budget = new Budget(ShareFetchParams.recordsToRead(params), roomBytes);
         for (TopicIdPartition id : wanted) {
 
             CompletableFuture<LogReadResult> one = read(
                             id,
                             offsets.getOrDefault(id, 0L),
-                            Math.min(maxBytes.getOrDefault(id, params.maxBytes), roomBytes / wanted.size()),
+                            maxBytes.getOrDefault(id, params.maxBytes),
                             params.isolation,
                             budget)
                     .exceptionally(failure -> new LogReadResult(KafkaErrors.recordCodeOf(failure)));
@@ -104,13 +104,17 @@ final class ShareLogReader implements LogReader {
     private static final class Budget {
         private final long records;
         private long taken;
+        private int roomBytes;
 
-        Budget(long records) {
+        Budget(long records, int roomBytes) {
+            this.roomBytes = roomBytes;
             this.records = records;
         }
 
         Limits take(long available, int maxBytes) {
-            Limits limits = new Limits(Math.max(0, Math.min(available, records - taken)), maxBytes, taken == 0);
+            Limits limits = new Limits(
+                    Math.max(0, Math.min(available, records - taken)), Math.min(maxBytes, roomBytes), taken == 0);
+            roomBytes -= limits.offsets > 0 ? Math.max(0, limits.maxBytes) : 0;
             taken += limits.offsets;
             return limits;
         }

@@ -249,7 +249,13 @@ public final class UndoCommands {
             topicIds.add(live.id());
         }
         if (topicIds.isEmpty()) {
-            throw nothingKept("No deleted topic or records of '" + name + "' are kept");
+            FreshetException missing = nothingKept("No deleted topic or records of '" + name + "' are kept");
+            throw erasesOnly
+                    ? new FreshetException(
+                            missing.kind(),
+                            missing.getMessage()
+                                    + ". To erase a topic that was not kept, create an empty one and purge that")
+                    : missing;
         }
         return metadata.controller().submit(UndoCommandTypes.PURGE, topicIds).thenApply(done -> {
             AuditLog.changed(caller, "purged the deleted data of topic " + name + " with ids " + topicIds);

@@ -134,6 +134,7 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                 .findFirst()
                 .map(partition -> partition.stream().upload(Long.MAX_VALUE))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(done -> trimReleased(led))
                 .thenCompose(done -> {
                     List<Uploaded> uploaded = led.stream()
                             .filter(isUploaded)
@@ -145,6 +146,14 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                             .toList();
                     return metadata.controller().submit(UndoCommandTypes.CONFIRM_UPLOADED, uploaded);
                 });
+    }
+
+    /** A deleted topic has no leader that could complete a deferred trim. A failure does not delay the deletion. */
+    private static CompletableFuture<Void> trimReleased(List<Partition> led) {
+        return CompletableFuture.allOf(led.stream()
+                        .map(partition -> partition.trimReleased(true))
+                        .toArray(CompletableFuture<?>[]::new))
+                .exceptionally(error -> null);
     }
 
     /** Also while its marker is not uploaded. */

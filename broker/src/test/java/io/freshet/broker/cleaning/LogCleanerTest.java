@@ -191,6 +191,20 @@ class LogCleanerTest {
     }
 
     @Test
+    void erasingAPartOfABatchLeavesItsTombstonesToTheCleaner() {
+        ByteBuffer batch = MemoryRecords.withRecords(
+                        10, Compression.gzip().build(), keyed("erased", new byte[1]), keyed("deleted", null))
+                .buffer();
+
+        ByteBuffer left = new TrimmedBatches(11).apply(batch);
+
+        RecordBatch parsed = MemoryRecords.readableRecords(left.duplicate()).firstBatch();
+        assertThat(parsed.deleteHorizonMs()).isEmpty();
+        assertThat(parsed).extracting(record -> record.offset()).containsExactly(11L);
+        assertThat(new TrimmedBatches(11).apply(left)).isEqualTo(left);
+    }
+
+    @Test
     void leavesTheSegmentsThatALinkNeeds() {
         log.keptFrom = 7;
 

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.undo.UndoCommands;
+import io.freshet.command.client.BrokerCommands;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
@@ -157,6 +160,8 @@ class CostRequestsIT {
                         .all()
                         .get();
             }
+            new BrokerCommands(Map.of("bootstrap.servers", server.bootstrap()))
+                    .run(new PeerRequest(UndoCommands.PURGE, Map.of(UndoCommands.TOPIC, "orders")), Object.class);
             // The start-up probe has sent most kinds of request already, so only an increase counts.
             await().atMost(Duration.ofSeconds(150)).untilAsserted(() -> {
                 Map<String, Long> served = served();

@@ -111,7 +111,8 @@ class CommandCodecTest {
                         "102 keepRecords",
                         "103 restoreRecords",
                         "104 purge",
-                        "105 reportRetention");
+                        "105 reportRetention",
+                        "106 moveStart");
     }
 
     @Test

@@ -47,6 +47,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order = new RequestOrder();
     private final AtomicLong writtenBytes = new AtomicLong();
+    private volatile long lastResponseBytes;
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -174,6 +175,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** The size of all responses that were passed to the channel. Any thread. */
     long writtenBytes() {
         return writtenBytes.get();
+    }
+
+    long lastResponseBytes() {
+        return lastResponseBytes;
     }
 
     /** Closes the connection, which frees its unsent responses. Any thread. */
@@ -441,6 +446,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         ChannelPromise done = channel.newPromise();
         long sentBytes = bytes;
         writtenBytes.addAndGet(bytes);
+        lastResponseBytes = bytes;
         unsentResponses++;
         done.addListener(future -> {
             unsentResponses--;

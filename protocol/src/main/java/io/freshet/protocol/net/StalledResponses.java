@@ -39,7 +39,7 @@ final class StalledResponses implements Runnable {
             Long before = sentBefore.get(now.connection);
             if (excessBytes > 0 && before != null && (now.sentBytes - before) * CHECKS_PER_RESPONSE < now.unsentBytes) {
                 now.connection.evictResponses();
-                excessBytes -= now.unsentBytes;
+                excessBytes -= Math.max(now.unsentBytes, now.connection.lastResponseBytes());
             }
         }
     }

@@ -37,12 +37,13 @@ final class TrimmedSegments {
     }
 
     private CompletableFuture<Void> check(ErasureScan scan, ErasureScope.Stream stream, List<StreamSegment> page) {
+        if (page.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         Erased now = new Erased(stream.startOffset(), scan.startMs());
         Erased previous = seen.put(stream.streamId(), now);
         Erased known = erased.get(stream.streamId());
-        if (page.isEmpty()
-                || page.get(0).startOffset() >= now.startOffset
-                || (known != null && known.startOffset == now.startOffset)) {
+        if (page.get(0).startOffset() >= now.startOffset || (known != null && known.startOffset == now.startOffset)) {
             erased.put(stream.streamId(), now);
             return CompletableFuture.completedFuture(null);
         }
