@@ -484,6 +484,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         return Math.max(0, manifestSummary().sizeBytes() - start.keptBytes());
     }
 
+    /** The part of {@link #sizeBytes} that is not uploaded yet. */
+    public long walBytes() {
+        return Math.min(stream.uncommittedBytes(), sizeBytes());
+    }
+
     @Override
     public List<ProducerState> activeProducers() {
         return lock.get(producers::active).stream()

@@ -146,7 +146,7 @@ public final class NodeRequestHandler implements AutoCloseable {
             long walBytes = 0;
             for (Partition partition : partitions) {
                 objectBytes += partition.objectBytes();
-                walBytes += partition.stream().uncommittedBytes();
+                walBytes += partition.walBytes();
             }
             TrafficHistory.Rates rates = history.rates(id);
             topics.add(new NodeReports.Topic(
@@ -187,7 +187,7 @@ public final class NodeRequestHandler implements AutoCloseable {
                 Math.max(partition.logStartOffset(), partition.stream().committedEndOffset()),
                 partition.highWatermark(),
                 partition.objectBytes(),
-                partition.stream().uncommittedBytes(),
+                partition.walBytes(),
                 bytes(cached, false),
                 bytes(cached, true),
                 largest(cached),

@@ -6,6 +6,7 @@ import io.freshet.common.stream.RetiredObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.Manifests;
+import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.tests.sim.Ledger.Known;
 import io.freshet.tests.sim.Ledger.Stream;
 import java.nio.ByteBuffer;
@@ -41,9 +42,16 @@ public final class Audit {
         for (Stream stream : ledger.streams()) {
             NavigableMap<Long, Known> committed = committed(stream);
             StreamState state = manifests.stream(stream.streamId).orElseThrow();
+            long logStartOffset = Math.max(
+                    state.startOffset(),
+                    world.cluster()
+                            .undo()
+                            .get(KeptRecords.class, stream.streamId)
+                            .map(KeptRecords::releasedOffset)
+                            .orElse(0L));
             ledger.check(
-                    state.startOffset() <= stream.trimAsked && state.startOffset() >= stream.trimDone,
-                    () -> "Stream " + stream.streamId + " begins at " + state.startOffset()
+                    logStartOffset <= stream.trimAsked && logStartOffset >= stream.trimDone,
+                    () -> "Stream " + stream.streamId + " begins at " + logStartOffset
                             + "; trims were asked up to " + stream.trimAsked + " and answered up to "
                             + stream.trimDone);
             for (Known batch : committed.values()) {

@@ -2,6 +2,7 @@
 package io.freshet.tests.sim;
 
 import io.freshet.metadata.Manifests;
+import io.freshet.metadata.undo.UndoState;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 public interface Cluster {
     /** The newest committed state. */
     Manifests manifests();
+
+    default UndoState undo() {
+        return UndoState.NONE;
+    }
 
     /** Where clients that look for the stream's owner end up: mostly the newest process of it; null if there is none. */
     @Nullable

@@ -165,7 +165,8 @@ final class WholeCluster implements Cluster {
         return undoLoad;
     }
 
-    UndoState undo() {
+    @Override
+    public UndoState undo() {
         return truth.undo();
     }
 
