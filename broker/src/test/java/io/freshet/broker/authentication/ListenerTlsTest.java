@@ -155,7 +155,7 @@ class ListenerTlsTest {
         Files.copy(first.resolve("tls.key"), oldKey.resolve("tls.key"), REPLACE_EXISTING);
         assertRejected(node, oldKey, "does not match the certificate");
         assertRejected(node, secret.issue(EC, "other", 30, LOCALHOST), "would reject the certificate");
-        assertRejected(node, secret.issue(EC, "ca", -1, LOCALHOST), "is valid only from");
+        assertRejected(node, secret.issueExpired(), "is valid only from");
         assertRejected(
                 node, secret.issue(EC, "ca", 30, LOCALHOST + "\nextendedKeyUsage=serverAuth"), "lacks clientAuth");
         assertRejected(
@@ -211,7 +211,7 @@ class ListenerTlsTest {
 
     @Test
     void reportsAnExpiredCertificate() throws Exception {
-        secret.mount(secret.issue(EC, "ca", -1, LOCALHOST));
+        secret.mount(secret.issueExpired());
         NodeSecurity node = node();
         tls(node);
 

@@ -2,6 +2,7 @@
 package io.freshet.broker.authentication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 
 /** A Kubernetes TLS secret as cert-manager writes it: tls.key, tls.crt and ca.crt behind the symlink ..data. OpenSSL creates the contents. */
@@ -40,6 +42,14 @@ final class Secret {
         openssl("x509 -req -in request.pem -CA " + ca + ".pem -CAkey " + ca + ".key -days " + days + " -set_serial "
                 + serial + " -extfile " + name + "/extensions -out " + name + "/tls.crt");
         Files.copy(directory.resolve("ca.pem"), version.resolve("ca.crt"));
+        return version;
+    }
+
+    /** Recent versions of OpenSSL reject a negative validity, so this waits for a certificate with none to expire. */
+    Path issueExpired() throws Exception {
+        Path version = issue(EC, "ca", 0, LOCALHOST);
+        Instant expired = Instant.now().plusSeconds(1);
+        await().until(() -> Instant.now().isAfter(expired));
         return version;
     }
 
