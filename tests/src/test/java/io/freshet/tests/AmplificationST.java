@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the number of random cases, and {@code -Dfuzz.apis} selects their APIs with a regular expression.
  */
 @Slow.Security
+@LongRun
 class AmplificationST {
     private static final int HEAP_MIB = 256;
     private static final int CASES = Integer.getInteger("fuzz.amplified", 4);

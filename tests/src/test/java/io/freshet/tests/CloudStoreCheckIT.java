@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks of {@code freshet storage check}, through the drivers for Google Cloud and Azure. */
 @Slow.Storage
+@LongRun
 class CloudStoreCheckIT {
     @ParameterizedTest
     @ValueSource(strings = {"gs", "abfss"})

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Slow.Cluster
+@LongRun
 class LyingBrokerIT {
     private static final Map<Lie, Set<Anomaly>> SIGNS = new EnumMap<>(Map.of(
             Lie.DROP_PRODUCE, Set.of(Anomaly.LOST_WRITE, Anomaly.UNSEEN),

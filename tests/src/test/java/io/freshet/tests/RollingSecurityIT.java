@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows "Secure a running cluster" in {@code docs/guides/security.md}, with its settings, on three voters and a broker while transactions are committed. */
 @Slow.Security
+@LongRun
 class RollingSecurityIT {
     private static final Pattern ADDRESS = Pattern.compile("(//)?([abc]):(909\\d)");
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A browser attempts each change on three secured brokers, first without the permission. Kafka's tools check the results. */
 @Slow.Tools
 @Timeout(600)
+@LongRun
 class ConsoleChangesST {
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"secret\"";

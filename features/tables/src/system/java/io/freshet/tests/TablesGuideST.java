@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the ports differ, and the broker writes tables in its own process. The first example of each related guide follows.
  */
 @Slow.Tables
+@LongRun
 class TablesGuideST {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?");
     private static final Pattern TOPIC = Pattern.compile("--topic (\\S+)");

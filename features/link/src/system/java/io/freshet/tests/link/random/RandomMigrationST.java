@@ -3,6 +3,7 @@ package io.freshet.tests.link.random;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * or no client loses, repeats or skips a record, or is locked out. A seed determines the choices, but not the timing.
  */
 @Slow.Link
+@LongRun
 class RandomMigrationST {
     private static final long FIRST_SEED = Long.getLong("freshet.link.seed", 1);
     private static final int SEEDS = Integer.getInteger("freshet.link.seeds", 4);
