@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: "Object compaction on {{ $labels.instance }} is {{ $value | humanize }} segments behind and is not catching up"
           description: The metadata grows with every upload. Check this broker's log and its storage.compaction settings, or add brokers.
+      - alert: FreshetErasureOverdue
+        expr: freshet_erasure_overdue_seconds > 0
+        for: 30m
+        labels: {severity: warning, check: erasure}
+        annotations:
+          summary: "{{ $labels.instance }} may have missed the deadline for erasing removed records from the object store"
+          description: Look for "Failed to erase" in this broker's log. Without that warning, the broker is catching up.
       - alert: FreshetTableStalled
         expr: freshet_table_stalled > 0
         for: 5m

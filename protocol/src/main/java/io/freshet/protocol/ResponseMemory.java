@@ -21,6 +21,9 @@ public final class ResponseMemory {
     /** Smaller responses would use only a part of each block that they load. */
     private static final int MIN_SHARE_BYTES = 1 << 20;
 
+    /** The last quarter of the budget is not for batches above this size, because their responses cannot shrink. */
+    private static final int LARGE_BYTES = 2 * MIN_SHARE_BYTES;
+
     /** The heap of the buffer objects that one slice needs until it is sent. */
     static final int HANDLE_BYTES = 384;
 
@@ -87,8 +90,9 @@ public final class ResponseMemory {
         public synchronized int maxBytes() {
             long freeBytes = limits.totalBytes - usedBytes();
             long shareBytes = (freeBytes - expectedBytes.get() + recordBytes) / (activeAccounts.get() + 3);
-            return (int)
-                    Math.min(Integer.MAX_VALUE, Math.max(shareBytes, freeBytes > 0 ? MIN_SHARE_BYTES : SMALL_BYTES));
+            return (int) Math.min(
+                    isScarce() ? MIN_SHARE_BYTES : Integer.MAX_VALUE,
+                    Math.max(shareBytes, freeBytes > 0 ? MIN_SHARE_BYTES : SMALL_BYTES));
         }
 
         /** Whether a response that has records should be sent instead of waiting for more. */
@@ -125,7 +129,8 @@ public final class ResponseMemory {
             if (limits.equals(UNLIMITED)) {
                 return ownedSlices;
             }
-            boolean fits = activate() && (usedBytes() < limits.totalBytes || recordBytes + sizeBytes <= SMALL_BYTES);
+            boolean hasRoom = sizeBytes > LARGE_BYTES ? !isScarce() : usedBytes() < limits.totalBytes;
+            boolean fits = activate() && (hasRoom || recordBytes + sizeBytes <= SMALL_BYTES);
             boolean areTiny = ownedSlices.size() >= MANY_SLICES && sizeBytes / ownedSlices.size() < 2 * HANDLE_BYTES;
             List<SharedBytes> kept = ownedSlices;
             if (!fits || areTiny || !tryShare(ownedSlices)) {

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.common.buffer.BackingMemory;
 import io.freshet.common.buffer.SharedBytes;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -80,6 +83,34 @@ class ResponseMemoryTest extends ServerOnSockets {
         assertThat(memory.open().keep(List.of(large.retain()), MIB)).isEmpty();
         assertThat(large.references).hasValue(0);
         assertThat(memory.open().keep(partsOfFrames(1, 100, 100), 100)).hasSize(1);
+    }
+
+    @Test
+    void largeBatchesLeaveRoomForOtherResponses() {
+        memory.open().charge(49L * MIB);
+
+        assertThat(memory.open().keep(partsOfFrames(1, 8 * MIB, 8 * MIB), 8 * MIB))
+                .isEmpty();
+        assertThat(memory.open().keep(partsOfFrames(1, MIB, MIB), MIB)).hasSize(1);
+    }
+
+    @Test
+    void aClientThatReadsInBurstsIsNotDisconnected() throws Exception {
+        CountedBytes records = new CountedBytes(32 * MIB);
+        start(config().withResponses(LIMITS), request -> {
+            request.responseMemory().charge(LIMITS.totalBytes());
+            request.respond(fetchResponse(records));
+        });
+        try (Socket client = new Socket()) {
+            client.setReceiveBufferSize(64 << 10);
+            client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            client.getOutputStream().write(RawClient.frame(fetch(), 1));
+
+            for (int burst = 0; burst < 3; burst++) {
+                await().during(Duration.ofMillis(2200)).until(() -> errors("stalled") == 0);
+                assertThat(client.getInputStream().readNBytes(10 * MIB)).hasSize(10 * MIB);
+            }
+        }
     }
 
     @Test

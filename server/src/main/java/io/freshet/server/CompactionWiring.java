@@ -107,6 +107,7 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
                 partition.logStartOffset(),
                 partition.committedEndOffset(),
                 Retention.maxDelayMs(topic),
+                Retention.maxSegmentBytes(topic),
                 isBeingCleaned);
     }
 

@@ -117,6 +117,31 @@ class ErasureIT {
         }
     }
 
+    /** The first segment has a large record and three small ones, so its share of deleted bytes cannot be derived from offsets. */
+    @Test
+    void deletedRecordsDoNotCountTowardRetentionBytes() throws Exception {
+        try (EmbeddedServer server = start("86400000")) {
+            Clients clients = new Clients(server.bootstrap());
+            create(server, "orders", Map.of("retention.bytes", "100000"));
+            deleteRecords(server, "orders", 1);
+            try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
+                producer.send(new ProducerRecord<>("orders", new byte[900_000]));
+            }
+            deleteRecords(server, "orders", 4);
+        }
+        try (EmbeddedServer server = start("86400000")) {
+            produce(new Clients(server.bootstrap()), "orders");
+            create(server, "sessions", Map.of("retention.ms", "1"));
+        }
+
+        try (EmbeddedServer server = start("86400000")) {
+            await().atMost(TIMEOUT).until(() -> read(server, "sessions").isEmpty());
+            await().atMost(TIMEOUT)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> read(server, "orders").size() == 3);
+        }
+    }
+
     @Test
     void theLossOfDeletedRecordsHidesNoNewOnes() throws Exception {
         Path data = directory.resolve("node");

@@ -158,6 +158,7 @@ public final class FreshetMeters {
                         freshet_compaction_small_segments | | Segments of this broker's partitions that are not yet merged into large ones
                         freshet_compaction_backlog_segments | | Small segments whose merge is overdue. It is 0 while object compaction keeps up
                         freshet_erasure_oldest_age_seconds | | Upper bound of the time for which removed records have stayed in live objects, among those that the last scan found; 0 if it found none
+                        freshet_erasure_overdue_seconds | | The part of that time that exceeds `storage.erasure.deadline.ms`
                         freshet_compaction_rounds_total | | Object compaction rounds
                         freshet_compaction_objects_written_total | | Objects written by object compaction
                         freshet_compaction_bytes_written_total | | Bytes written by object compaction

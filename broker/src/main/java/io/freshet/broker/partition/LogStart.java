@@ -80,6 +80,22 @@ final class LogStart {
         return kept != null && kept.last().endOffset() > stream.endOffset();
     }
 
+    /** Reads the manifest rows of all kept records. Returns 0 if a concurrent trim has made the result too large. */
+    long retainedBytes() {
+        long storedStart = stream.startOffset();
+        long sizeBytes = stream.sizeBytes();
+        long offset = offset();
+        if (offset > storedStart) {
+            SegmentCursor segments = new SegmentCursor(partition, storedStart);
+            for (StreamSegment next = segments.next();
+                    next != null && next.endOffset() <= offset;
+                    next = segments.next()) {
+                sizeBytes -= next.sizeBytes();
+            }
+        }
+        return stream.startOffset() == storedStart ? sizeBytes : 0;
+    }
+
     long keptBytes() {
         KeptRecords kept = view().kept;
         if (kept == null) {
@@ -105,14 +121,17 @@ final class LogStart {
             return moveTo(stream.endOffset(), kept.last().endOffset());
         }
         long offset = kept.releasedOffset();
-        boolean waits =
-                !isUrgent && mayDefer() && ((isRoutine && wasDeletedRecently()) || stream.trimNeedsUpload(offset));
+        boolean waits = !isUrgent
+                && mayDefer(offset)
+                && ((isRoutine && wasDeletedRecently()) || stream.trimNeedsUpload(offset));
         return waits ? stream.trimOlderSegments(offset) : stream.trim(offset);
     }
 
     /** Moves the offset up to {@code offset}, which is not above the high watermark. */
     CompletableFuture<?> advance(long offset, boolean isRequested) {
-        if (isRequested) {
+        // A copy follows the deletions of its source's clients.
+        boolean isDeletion = isRequested || partition.writeMode() == WriteMode.COPIED;
+        if (isDeletion) {
             isRoutine = isRepartitionTopic() || wasDeletedRecently();
             deletedAtNanos = clock.nanoTime();
         }
@@ -120,7 +139,7 @@ final class LogStart {
             if (isKept) {
                 return CompletableFuture.completedFuture(null);
             }
-            return mayDefer() && ((isRequested && isRoutine) || stream.trimNeedsUpload(offset))
+            return mayDefer(offset) && ((isDeletion && isRoutine) || stream.trimNeedsUpload(offset))
                     ? moveTo(offset, 0)
                     : stream.trim(offset);
         });
@@ -133,8 +152,9 @@ final class LogStart {
     }
 
     /** The copy of a linked partition forgets its open transactions only at the start of its stream; see {@link CopiedLog}. */
-    private boolean mayDefer() {
-        return undo.allowsDeferredTrims().getAsBoolean() && partition.writeMode() != WriteMode.COPIED;
+    private boolean mayDefer(long offset) {
+        return undo.allowsDeferredTrims().getAsBoolean()
+                && (partition.writeMode() != WriteMode.COPIED || offset <= partition.lastStableOffset());
     }
 
     private boolean wasDeletedRecently() {
@@ -166,7 +186,7 @@ final class LogStart {
             return CompletableFuture.completedFuture(false);
         }
         RetentionLimits removedBy = isRequested ? RetentionLimits.NONE : UndoAccess.limits(partition.config());
-        return stream.upload(mayDefer() ? 0 : offset)
+        return stream.upload(mayDefer(offset) ? 0 : offset)
                 .thenCompose(done -> undo.keep()
                         .apply(new Keep(
                                 stream.streamId(),

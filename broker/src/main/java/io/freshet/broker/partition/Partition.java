@@ -479,6 +479,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         return Math.max(0, stream.sizeBytes() - start.keptBytes());
     }
 
+    @Override
+    public long retainedBytes() {
+        return start.retainedBytes();
+    }
+
     /** The part of {@link #sizeBytes} that is in objects. Both exclude the deleted records that can be restored. */
     public long objectBytes() {
         return Math.max(0, manifestSummary().sizeBytes() - start.keptBytes());

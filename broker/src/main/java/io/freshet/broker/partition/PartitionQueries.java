@@ -70,6 +70,11 @@ public interface PartitionQueries extends PartitionLog {
     /** Bytes between log start and log end. */
     long sizeBytes();
 
+    /** The bytes from the segment that contains the log start offset to the log end. Unlike {@link #sizeBytes}, it is never an estimate. */
+    default long retainedBytes() {
+        return sizeBytes();
+    }
+
     /** An upper bound of what a read at {@code offset} returns. */
     default int maxReadBytes(long offset) {
         return Integer.MAX_VALUE;

@@ -155,13 +155,13 @@ public final class Retention implements AutoCloseable {
 
     /** The longer of the prefixes that have expired under the two limits, excluding segments that are still needed. */
     private Expired findExpired(PartitionQueries partition, LogConfig config) {
-        long excessBytes = config.retentionSize < 0 ? -1 : partition.sizeBytes() - config.retentionSize;
+        SegmentCursor segments = new SegmentCursor(partition, partition.logStartOffset());
+        long excessBytes = config.retentionSize < 0 ? -1 : partition.retainedBytes() - config.retentionSize;
         boolean isTooOld = config.retentionMs >= 0;
         AgeCheck age = new AgeCheck(partition, config.retentionMs);
         long neededFrom = -1;
         long count = 0;
         long endOffset = 0;
-        SegmentCursor segments = new SegmentCursor(partition, partition.logStartOffset());
         for (StreamSegment segment = segments.next(); segment != null; segment = segments.next()) {
             excessBytes -= segment.sizeBytes();
             isTooOld = isTooOld && age.isTooOld(segment);

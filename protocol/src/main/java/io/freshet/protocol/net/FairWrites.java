@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Shares an event loop fairly among connections: a large response is written in chunks, and the loop serves other connections between them.
@@ -29,6 +30,9 @@ final class FairWrites extends ChannelDuplexHandler {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private volatile long publishedWaitingBytes;
+    private final AtomicLong flushedBytes = new AtomicLong();
+    private volatile long lastFlushBytes;
+    private long unflushedBytes;
     private int flushable;
     private boolean isTurnRunning;
 
@@ -41,6 +45,7 @@ final class FairWrites extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         ByteBuf bytes = (ByteBuf) message;
+        unflushedBytes += bytes.readableBytes();
         boolean isAtOnce = waiting.isEmpty() && bytes.readableBytes() <= SMALL_BYTES;
         if (isAtOnce || !ctx.channel().isActive()) {
             ctx.write(bytes, promise);
@@ -53,6 +58,11 @@ final class FairWrites extends ChannelDuplexHandler {
 
     @Override
     public void flush(ChannelHandlerContext ctx) {
+        if (unflushedBytes > 0) {
+            flushedBytes.addAndGet(unflushedBytes);
+            lastFlushBytes = unflushedBytes;
+            unflushedBytes = 0;
+        }
         flushable = waiting.size();
         if (flushable == 0) {
             ctx.flush();
@@ -100,6 +110,16 @@ final class FairWrites extends ChannelDuplexHandler {
         if (flushable > 0) {
             takeTurn(ctx);
         }
+    }
+
+    /** The size of all responses so far, whether sent or not. Any thread. */
+    long flushedBytes() {
+        return flushedBytes.get();
+    }
+
+    /** The size of the latest responses, whose memory is freed only when they are sent completely. Any thread. */
+    long lastFlushBytes() {
+        return lastFlushBytes;
     }
 
     /** About how much the socket has not accepted yet. Any thread. */

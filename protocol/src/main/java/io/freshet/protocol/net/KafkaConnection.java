@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -46,8 +45,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final String id;
     private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order = new RequestOrder();
-    private final AtomicLong writtenBytes = new AtomicLong();
-    private volatile long lastResponseBytes;
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -170,15 +167,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     ResponseMemory.Account openAccount() {
         return parts.responses().open();
-    }
-
-    /** The size of all responses that were passed to the channel. Any thread. */
-    long writtenBytes() {
-        return writtenBytes.get();
-    }
-
-    long lastResponseBytes() {
-        return lastResponseBytes;
     }
 
     /** Closes the connection, which frees its unsent responses. Any thread. */
@@ -445,8 +433,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         ChannelPromise done = channel.newPromise();
         long sentBytes = bytes;
-        writtenBytes.addAndGet(bytes);
-        lastResponseBytes = bytes;
         unsentResponses++;
         done.addListener(future -> {
             unsentResponses--;

@@ -3,8 +3,10 @@ package io.freshet.protocol.net;
 
 import io.freshet.protocol.ResponseMemory;
 import io.netty.channel.Channel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +20,16 @@ final class StalledResponses implements Runnable {
     static final long CHECK_MS = 1_000;
     private static final int CHECKS_PER_RESPONSE = 30;
 
-    private record Progress(KafkaConnection connection, long sentBytes, long unsentBytes) {}
+    /** The kernel accepts bytes in bursts of up to a third of the send buffer, so one check says nothing about a slow client. */
+    private static final int WINDOW_CHECKS = 5;
+
+    private record Progress(KafkaConnection connection, long sentBytes, long unsentBytes, long lastFlushBytes) {}
 
     private final ResponseMemory memory;
     private final Iterable<Channel> channels;
-    private Map<KafkaConnection, Long> sentBytes = Map.of();
+
+    /** For each connection with unsent bytes, what it had sent at the latest checks. */
+    private Map<KafkaConnection, Deque<Long>> sentBytes = Map.of();
 
     StalledResponses(ResponseMemory memory, Iterable<Channel> channels) {
         this.memory = memory;
@@ -32,14 +39,17 @@ final class StalledResponses implements Runnable {
     @Override
     public void run() {
         long excessBytes = memory.excessBytes();
-        Map<KafkaConnection, Long> sentBefore = sentBytes;
+        Map<KafkaConnection, Deque<Long>> sentBefore = sentBytes;
         sentBytes = new HashMap<>();
         for (Progress now : largestFirst()) {
-            sentBytes.put(now.connection, now.sentBytes);
-            Long before = sentBefore.get(now.connection);
-            if (excessBytes > 0 && before != null && (now.sentBytes - before) * CHECKS_PER_RESPONSE < now.unsentBytes) {
+            Deque<Long> window = sentBefore.getOrDefault(now.connection, new ArrayDeque<>());
+            sentBytes.put(now.connection, window);
+            window.add(now.sentBytes);
+            boolean isStalled = window.size() > WINDOW_CHECKS
+                    && (now.sentBytes - window.remove()) * CHECKS_PER_RESPONSE < now.unsentBytes * WINDOW_CHECKS;
+            if (isStalled && excessBytes > 0) {
                 now.connection.evictResponses();
-                excessBytes -= Math.max(now.unsentBytes, now.connection.lastResponseBytes());
+                excessBytes -= Math.max(now.unsentBytes, now.lastFlushBytes);
             }
         }
     }
@@ -53,8 +63,9 @@ final class StalledResponses implements Runnable {
             KafkaConnection connection = channel.pipeline().get(KafkaConnection.class);
             FairWrites writes = channel.pipeline().get(FairWrites.class);
             long unsentBytes = writes == null ? 0 : writes.unsentBytes(channel);
-            if (connection != null && unsentBytes > 0) {
-                sending.add(new Progress(connection, connection.writtenBytes() - unsentBytes, unsentBytes));
+            if (connection != null && writes != null && unsentBytes > 0) {
+                sending.add(new Progress(
+                        connection, writes.flushedBytes() - unsentBytes, unsentBytes, writes.lastFlushBytes()));
             }
         }
         sending.sort(Comparator.comparingLong(Progress::unsentBytes).reversed());

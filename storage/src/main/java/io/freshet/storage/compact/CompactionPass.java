@@ -100,7 +100,7 @@ final class CompactionPass {
         for (Run run : stream.runs()) {
             List<StreamSegment> selected = includes.test(stream, run) ? selected(stream, run) : List.of();
             while (!selected.isEmpty()) {
-                SegmentGroup group = firstGroup(selected, stream.stream().maxSpanMs(), isQuarantined);
+                SegmentGroup group = firstGroup(selected, stream.stream(), isQuarantined);
                 StreamSegment first = selected.get(0);
                 boolean isWorthCopying = group.inputs().size() > 1
                         || (movesSingleSegments
@@ -129,17 +129,18 @@ final class CompactionPass {
         return head.subList(0, end);
     }
 
-    private SegmentGroup firstGroup(List<StreamSegment> segments, long maxSpanMs, LongPredicate isQuarantined) {
+    private SegmentGroup firstGroup(List<StreamSegment> segments, LedStream stream, LongPredicate isQuarantined) {
         StreamSegment first = segments.get(0);
+        long maxBytes = Math.min(shape.maxSegmentBytes(), stream.maxSegmentBytes());
         long sizeBytes = first.sizeBytes();
         long maxTimestampMs = first.maxTimestampMs();
         int end = 1;
         while (end < segments.size() && !isQuarantined.test(first.objectId())) {
             StreamSegment next = segments.get(end);
             sizeBytes += next.sizeBytes();
-            boolean isTooNew = SegmentGroup.delaysExpiry(maxTimestampMs, next, maxSpanMs);
+            boolean isTooNew = SegmentGroup.delaysExpiry(maxTimestampMs, next, stream.maxSpanMs());
             maxTimestampMs = Math.max(maxTimestampMs, next.maxTimestampMs());
-            if (sizeBytes > shape.maxSegmentBytes() || isTooNew || isQuarantined.test(next.objectId())) {
+            if (sizeBytes > maxBytes || isTooNew || isQuarantined.test(next.objectId())) {
                 break;
             }
             end++;

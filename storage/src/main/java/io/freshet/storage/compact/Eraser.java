@@ -53,6 +53,8 @@ public final class Eraser implements AutoCloseable {
         Gauge.builder("freshet.erasure.oldest.age.seconds", this, Eraser::oldestAgeSeconds)
                 .strongReference(true)
                 .register(parts.meters());
+        Gauge.builder("freshet.erasure.overdue.seconds", () -> Math.max(0, oldestAgeSeconds() - deadlineMs / 1000.0))
+                .register(parts.meters());
         this.timer = parts.scheduler().scheduleRepeatedly(Math.min(config.periodMs(), scanIntervalMs()), this::tick);
     }
 

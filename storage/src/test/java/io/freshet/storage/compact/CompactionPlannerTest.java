@@ -144,6 +144,20 @@ class CompactionPlannerTest {
     }
 
     @Test
+    void mergesDoNotExtendRetentionBySize() {
+        PlannedBroker broker = new PlannedBroker(2);
+        broker.maxSegmentBytes = MIB;
+
+        for (int i = 0; i < 200; i++) {
+            broker.upload(stream -> 100 * KIB);
+            broker.compact();
+        }
+
+        assertThat(broker.manifest(0)).hasSizeLessThan(60).allMatch(segment -> segment.sizeBytes() <= MIB);
+        assertThat(broker.planner.counts().backlogSegments()).isZero();
+    }
+
+    @Test
     void reclaimingCopiesASegmentThatCannotBeMergedOnlyOnce() {
         PlannedBroker broker = new PlannedBroker(2);
         broker.maxSpanMs = 1;

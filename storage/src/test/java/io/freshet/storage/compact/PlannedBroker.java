@@ -26,6 +26,7 @@ final class PlannedBroker {
 
     final MemoryStreamMetadata metadata = new MemoryStreamMetadata(new SimRuntime(0));
     long maxSpanMs = Long.MAX_VALUE;
+    long maxSegmentBytes = Long.MAX_VALUE;
     long cleanedStreamId = -1;
     WriteBudget budget = new WriteBudget(100);
     CompactionPlanner planner = new CompactionPlanner(SHAPE, metadata, budget, id -> false);
@@ -82,6 +83,7 @@ final class PlannedBroker {
                         led.startOffset(),
                         led.endOffset(),
                         maxSpanMs,
+                        maxSegmentBytes,
                         () -> led.streamId() == cleanedStreamId))
                 .toList());
     }

@@ -195,6 +195,17 @@ class ReadAheadTest {
     }
 
     @Test
+    void aBatchThatExceedsTheFetchSizeIsNotDownloaded() {
+        store(1, 1, 1);
+
+        var read = reader.read(streams.get(0).segments.get(0), List.of(), 0, BATCH_BYTES - 1, Long.MAX_VALUE, false);
+        respond();
+
+        assertThat(read.join().batches()).isEmpty();
+        assertThat(meters.counter("freshet.blockcache.loads").count()).isZero();
+    }
+
+    @Test
     void tinySegmentsAreReadAheadToo() {
         store(200, 1, 1);
         assertThat(replay()).isLessThanOrEqualTo(4);

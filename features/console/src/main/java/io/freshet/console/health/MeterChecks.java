@@ -51,6 +51,14 @@ final class MeterChecks {
                     "Log compaction on broker %s skips %s partition%s because of an error",
                     "Check the broker's log"),
             new Limit(
+                    "erasure",
+                    NOTE,
+                    "freshet.erasure.overdue.seconds",
+                    0,
+                    "",
+                    "Broker %s may have missed the deadline for erasing removed records from the object store",
+                    "Look for \"Failed to erase\" in the broker's log. Without that warning, the broker is catching up"),
+            new Limit(
                     "table_incomplete",
                     NOTE,
                     "freshet.table.dead.letters",

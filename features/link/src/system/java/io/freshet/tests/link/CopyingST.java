@@ -135,6 +135,35 @@ class CopyingST {
     }
 
     @Test
+    void routineDeletionsCauseNoUploads() throws Exception {
+        String topic = source.createTopic("purged", 1, Map.of());
+        cluster.putTopic(source, topic, Map.of());
+        long before = dataObjects();
+
+        for (int end = 10; end <= 50; end += 10) {
+            produce(topic, 10, Map.of());
+            awaitRange(topic, end - 10, end);
+            deleteBefore(cluster.admin(), topic, end);
+            awaitRange(topic, end, end);
+        }
+
+        assertThat(dataObjects() - before)
+                .as("a scheduled upload and a merge at most")
+                .isLessThanOrEqualTo(2);
+        cluster.brokers.stop(1);
+        cluster.brokers.start(1);
+        awaitRange(topic, 50, 50);
+        assertThat(dataObjects()).isPositive();
+    }
+
+    private static long dataObjects() throws IOException {
+        try (Stream<Path> files = Files.walk(dir.resolve("target"))) {
+            return files.filter(path -> path.toString().matches(".*/data/\\p{XDigit}{4}/\\p{XDigit}{16}"))
+                    .count();
+        }
+    }
+
+    @Test
     void followsTransactionsAndAbortsAnOpenOneOnlyAfterASwitch() throws Exception {
         String topic = source.createTopic("transactions", 1, Map.of());
         try (KafkaProducer<String, String> producer = producer(Map.of("transactional.id", topic))) {
