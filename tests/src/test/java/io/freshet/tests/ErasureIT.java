@@ -71,7 +71,6 @@ class ErasureIT {
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(stored()).doesNotContain("sessions-0"));
             deleteRecords(server, "app-repartition", 2);
-            purge(server, "app-repartition");
 
             await().atMost(TIMEOUT)
                     .ignoreExceptions()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.undo;
 
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.partition.UndoAccess;
 import io.freshet.common.runtime.OpenedParts;
@@ -26,6 +27,7 @@ public final class UndoService {
                         metadata,
                         context.topics().partitions()::open,
                         UndoAccess.of(metadata, context.topics().configs()).defaults(),
+                        context.config().kafka().getLong(FreshetKeys.STORAGE_ERASURE_DEADLINE_MS),
                         context.services().clock(),
                         context.services().scheduler())));
         ExecutorService thread = Threads.pool("freshet-undo", 1, MAX_WAITING_COMMANDS);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,6 +51,8 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
     private final Clock clock;
     private final Scheduler scheduler;
     private final Scheduler.Cancellable timer;
+    private final long maxDeferralNs;
+    private volatile long trimmedAllAtNs;
 
     /** The steps that are in progress, by their subject. */
     private final Set<Object> running = ConcurrentHashMap.newKeySet();
@@ -64,6 +67,7 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
             MetadataNode metadata,
             Supplier<Collection<Partition>> partitions,
             Supplier<RetentionLimits> defaults,
+            long erasureDeadlineMs,
             Clock clock,
             Scheduler scheduler) {
         this.metadata = metadata;
@@ -71,6 +75,9 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
         this.defaults = defaults;
         this.clock = clock;
         this.scheduler = scheduler;
+        // The erasure of deleted records starts with their trim, and needs the rest of the deadline.
+        this.maxDeferralNs = TimeUnit.MILLISECONDS.toNanos(erasureDeadlineMs / 6);
+        this.trimmedAllAtNs = clock.nanoTime();
         this.timer = scheduler.scheduleRepeatedly(INTERVAL_MS, this::run);
     }
 
@@ -111,12 +118,16 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                     .forEach((topicId, led) -> once(topicId, () -> confirm(topicId, led)));
         }
         if (undo.hasAny(KeptRecords.class)) {
-            boolean isPurging = Math.abs(clock.wallMs() - undo.purgedAtMs()) < PURGE_MS;
+            boolean isUrgent = Math.abs(clock.wallMs() - undo.purgedAtMs()) < PURGE_MS
+                    || clock.nanoTime() - trimmedAllAtNs > maxDeferralNs;
+            if (isUrgent) {
+                trimmedAllAtNs = clock.nanoTime();
+            }
             for (Partition partition : partitions.get()) {
                 undo.get(KeptRecords.class, partition.streamId())
                         .filter(kept -> kept.releasedOffset() > partition.storedStartOffset()
                                 || kept.last().endOffset() > partition.logEndOffset())
-                        .ifPresent(kept -> once(partition.id(), () -> partition.trimReleased(isPurging)));
+                        .ifPresent(kept -> once(partition.id(), () -> partition.trimReleased(isUrgent)));
             }
         }
     }

@@ -175,7 +175,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             if (!closed) {
                 reject(
                         "stalled",
-                        "the client is not reading its responses, and other clients need their memory. A consumer reconnects and fetches the records again; lower its fetch.max.bytes to avoid that");
+                        "the client is not reading its responses, and other clients need their memory. A consumer reconnects and fetches the records again. To avoid that, give the broker more memory, or lower the consumer's fetch.max.bytes");
             }
         });
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes slots that the quorum has marked as no longer needed, up to 1000 per request and one request at a time. Failed deletions are
  * retried later. A deletion waits for any in-flight put of its slot, which could otherwise re-create it. Slots left by a crash are deleted
- * when their WAL is retired. Used by the lane only.
+ * when their WAL is freed. Used by the lane only.
  */
 final class SlotDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(SlotDeletions.class);

@@ -46,6 +46,10 @@ public final class WalReclaim implements AutoCloseable {
     private final LateFences lateFences;
     private final Map<WalKey, Long> fencedSinceNs = new HashMap<>();
     private final Map<WalKey, Long> notBeforeNs = new HashMap<>();
+
+    /** The freed WALs whose slots this process has deleted. Whoever freed the others may have stopped before doing so. */
+    private final Set<WalKey> emptied = new HashSet<>();
+
     private final Scheduler.Cancellable timer;
     private final Counter freedWals;
     private final Counter retiredWals;
@@ -125,7 +129,8 @@ public final class WalReclaim implements AutoCloseable {
         List<WalState> found = new ArrayList<>();
         for (WalState wal : parts.catalog.wals()) {
             WalSeal seal = sealed.get(WalKey.of(wal));
-            if (seal != null && isCommitted(seal)) {
+            boolean mayHaveSlots = wal.isFreed() && wal.sealedEndSlot() > 0 && !emptied.contains(WalKey.of(wal));
+            if (mayHaveSlots || (seal != null && isCommitted(seal))) {
                 found.add(wal);
             }
         }
@@ -161,6 +166,7 @@ public final class WalReclaim implements AutoCloseable {
         }
         fencedSinceNs.keySet().retainAll(sealed);
         notBeforeNs.keySet().retainAll(sealed);
+        emptied.retainAll(sealed);
         return found;
     }
 
@@ -179,13 +185,17 @@ public final class WalReclaim implements AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** The trim is repeated for a freed WAL, because its slots may be deleted only when the metadata mirror has the trim. */
     private CompletableFuture<Void> free(WalState wal) {
         return retries.repeat(TRIES, () -> parts.registry.trim(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()))
                 .thenCompose(trimmed -> {
-                    freedWals.increment();
-                    LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.of(wal));
+                    if (!wal.isFreed()) {
+                        freedWals.increment();
+                        LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.of(wal));
+                    }
                     return removal.deleteSlots(wal);
                 })
+                .thenRun(() -> tasks.execute(() -> emptied.add(WalKey.of(wal))))
                 .exceptionallyCompose(error -> {
                     // The quorum knows better than this copy of the metadata: a later look will see why.
                     FreshetException rejection = FreshetException.of(error);

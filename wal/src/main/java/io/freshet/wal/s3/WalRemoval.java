@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,20 +32,17 @@ final class WalRemoval {
         this.retries = retries;
     }
 
-    /** Deletes the slots below the end. The fences at the end and the notes stay. */
+    /** Deletes the slots below the end, including trimmed ones that the owner left. The fences at the end and the notes stay. */
     CompletableFuture<Void> deleteSlots(WalState wal) {
-        List<String> keys = LongStream.range(wal.startSlot(), wal.sealedEndSlot())
-                .mapToObj(slot -> key(wal, slot))
-                .toList();
-        inOwnStores(wal, store -> delete(wal, store, keys));
+        inOwnStores(wal, store -> deleteListed(wal, store, wal.sealedEndSlot()));
         return wal.placement().isMain() || wal.isExpress()
-                ? delete(wal, stores.main(), keys)
+                ? deleteListed(wal, stores.main(), wal.sealedEndSlot())
                 : CompletableFuture.completedFuture(null);
     }
 
     /** Deletes everything that is left of a retired WAL. */
     CompletableFuture<Void> deleteAll(WalState wal) {
-        inOwnStores(wal, store -> deleteListed(wal, store));
+        inOwnStores(wal, store -> deleteListed(wal, store, Long.MAX_VALUE));
         String takeover = ObjectKeys.walTakeoverKey(wal.brokerId(), wal.brokerEpoch());
         List<String> notes = wal.placement().isMain()
                 ? List.of(takeover)
@@ -54,7 +50,7 @@ final class WalRemoval {
                         takeover,
                         ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()),
                         ObjectKeys.walEndKey(wal.brokerId(), wal.brokerEpoch()));
-        return deleteListed(wal, stores.main()).thenCompose(done -> delete(wal, stores.main(), notes));
+        return deleteListed(wal, stores.main(), Long.MAX_VALUE).thenCompose(done -> delete(wal, stores.main(), notes));
     }
 
     /** The object whose age is that of the WAL's end; empty if there is none, or if its store is unavailable. */
@@ -86,13 +82,15 @@ final class WalRemoval {
         }
     }
 
-    private CompletableFuture<Void> deleteListed(WalState wal, ObjectStore store) {
+    private CompletableFuture<Void> deleteListed(WalState wal, ObjectStore store, long endSlot) {
         return new SlotListing(store, retries)
                 .list(wal.brokerId(), wal.brokerEpoch(), 0)
                 .thenCompose(left -> delete(
                         wal,
                         store,
-                        left.keySet().stream().map(slot -> key(wal, slot)).toList()));
+                        left.headMap(endSlot).keySet().stream()
+                                .map(slot -> key(wal, slot))
+                                .toList()));
     }
 
     private CompletableFuture<Void> delete(WalState wal, ObjectStore store, List<String> keys) {

@@ -8,6 +8,8 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.s3.SimCluster.Owner;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long the fences of freed WALs stay. */
 class WalReclaimTest {
@@ -82,6 +84,26 @@ class WalReclaimTest {
         cluster.quorum.areRecordsNeededElsewhere = false;
         cluster.runtime.advance(10_000);
         assertThat(cluster.bucket.keys()).doesNotContain(slot(0), slot(1), slot(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void slotsThatWereTrimmedJustBeforeAStopAreDeleted(int trimmedSlots) {
+        cluster.settings = S3WalFencingTest::eager;
+        Owner first = cluster.open();
+        for (int i = 0; i < 3; i++) {
+            first.write(1, i, "r" + i);
+        }
+        first.kill();
+        var trim = cluster.quorum.client(cluster.runtime.host(), 1).trim(SimCluster.BROKER, 1, trimmedSlots);
+        cluster.runtime.advance(1_000);
+        assertThat(trim).isCompleted();
+        cluster.open().kill();
+
+        cluster.reclaim(cluster.runtime.host());
+        cluster.runtime.advance(60_000);
+
+        assertThat(cluster.bucket.keys()).containsExactly(slot(3));
     }
 
     @Test

@@ -189,7 +189,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
         if (cluster.undoLoad() != null) {
             UndoAccess undo = world.sabotage.undo(UndoAccess.of(quorum, topic -> TOPIC_CONFIG), quorum);
             partitions.writeRules().useUndo(undo);
-            undoWork = new UndoWork(quorum, partitions::open, undo.defaults(), process, process);
+            undoWork = new UndoWork(quorum, partitions::open, undo.defaults(), Long.MAX_VALUE, process, process);
         }
         LoadReporter loads = new LoadReporter(
                 member.ownership(),
