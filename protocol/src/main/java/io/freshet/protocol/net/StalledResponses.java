@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Closes the connections of clients that do not read, while response memory is scarce. As in {@link StalledFrames}, a client is stalled
- * if it would need more than 30 s at its current throughput. The largest responses are discarded first, and only as many as necessary.
- * Run every {@link #CHECK_MS} by one thread.
+ * Closes the connections of clients that do not read, while response memory is scarce. A client is stalled if it would need more than
+ * two minutes, twice the request timeout of librdkafka, at its current throughput. The largest responses are discarded first, and only
+ * as many as necessary. Run every {@link #CHECK_MS} by one thread.
  */
 final class StalledResponses implements Runnable {
     static final long CHECK_MS = 1_000;
-    private static final int CHECKS_PER_RESPONSE = 30;
+    private static final int CHECKS_PER_RESPONSE = 120;
 
     /** The kernel accepts bytes in bursts of up to a third of the send buffer, so one check says nothing about a slow client. */
     private static final int WINDOW_CHECKS = 5;
