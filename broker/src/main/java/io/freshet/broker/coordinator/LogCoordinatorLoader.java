@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -100,7 +99,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
         /** Reads on from {@code offset}, or ends. Never recurses: each replay is a task of its own on the executor. */
         void next(long offset) {
-            if (term.isOver()) {
+            if (closed || term.isOver()) {
                 return;
             }
             log.read(offset, READ_BYTES, endOffset, true).whenComplete((read, error) -> {
@@ -114,7 +113,6 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
         private void repeat(long offset, Throwable error) {
             if (closed || term.isOver()) {
-                fail(error);
                 return;
             }
             long pauseMs = BACKOFF.delayMs(++failures);
@@ -153,17 +151,18 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             } finally {
                 read.release();
             }
-            if (closed) {
-                fail(new NotLeaderOrFollowerException("The coordinator is shutting down"));
-            } else if (nextOffset == offset || nextOffset >= endOffset) {
+            if (!closed && (nextOffset == offset || nextOffset >= endOffset)) {
                 finish();
             } else {
                 next(nextOffset);
             }
         }
 
+        /** Kafka logs each failure as an error, which an interruption by a shutdown is not. */
         private void fail(Throwable error) {
-            term.unlessOver(() -> done.completeExceptionally(error));
+            if (!closed) {
+                term.unlessOver(() -> done.completeExceptionally(error));
+            }
         }
 
         private void finish() {

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -170,6 +171,8 @@ public final class GroupCoordination implements AutoCloseable {
         }
         try {
             publishMetadata(delta, image);
+        } catch (CoordinatorNotAvailableException e) {
+            LOG.debug("The group coordinator shut down before it applied the metadata image", e);
         } catch (RuntimeException e) {
             LOG.error("The group coordinator failed to apply the metadata image at offset {}", image.offset(), e);
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -79,6 +80,8 @@ public final class ShareCoordination implements AutoCloseable {
                                 return null;
                             }));
                 }
+            } catch (CoordinatorNotAvailableException e) {
+                LOG.debug("The share coordinator shut down before it applied the metadata image", e);
             } catch (RuntimeException e) {
                 LOG.error("The share coordinator failed to apply the metadata image at offset {}", image.offset(), e);
             }

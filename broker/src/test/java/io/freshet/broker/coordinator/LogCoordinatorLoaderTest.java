@@ -117,6 +117,21 @@ class LogCoordinatorLoaderTest {
     }
 
     @Test
+    void aShutdownEndsALoadWithoutAnError() {
+        MemoryLog log = openWithTwoRecords();
+        log.failReads(GONE);
+        CompletableFuture<LoadSummary> done = load();
+
+        loader.close();
+        log.failReads(null);
+        scheduler.advance(5_000);
+
+        assertThat(done).isNotDone();
+        assertThat(scheduler.taskCount()).isZero();
+        assertThat(replayed).isEmpty();
+    }
+
+    @Test
     void failsWhenThePartitionHasGoneElsewhere() {
         MemoryLog log = openWithTwoRecords();
         log.failReads(GONE);
