@@ -39,6 +39,12 @@ public interface KafkaRequest extends Caller {
      */
     SharedBytes retainedPart(ByteBuffer part);
 
+    /**
+     * Stops counting this request's frame against the request memory, so that it cannot delay other requests. The frame stays valid until
+     * the response. The handler must bound such requests itself.
+     */
+    default void releaseRequestMemory() {}
+
     /** The account for the records of the response. The front end closes it. */
     default ResponseMemory.Account responseMemory() {
         return ResponseMemory.unlimited();

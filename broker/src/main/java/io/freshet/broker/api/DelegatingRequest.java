@@ -115,4 +115,9 @@ public abstract class DelegatingRequest implements KafkaRequest {
     public boolean mayChangePartitions(int count) {
         return delegate.mayChangePartitions(count);
     }
+
+    @Override
+    public void releaseRequestMemory() {
+        delegate.releaseRequestMemory();
+    }
 }

@@ -192,6 +192,11 @@ final class PendingRequest implements KafkaRequest {
     }
 
     @Override
+    public void releaseRequestMemory() {
+        frame.grant().giveBack();
+    }
+
+    @Override
     public void respond(AbstractResponse response) {
         if (!responded.compareAndSet(false, true)) {
             ResponseRecords.release(response);
