@@ -35,7 +35,8 @@ public record KafkaServerConfig(
      *
      * @param maxFrameBytes largest request, {@code socket.request.max.bytes}
      * @param requestMemoryBytes memory for frames that are being read or await a response, across all connections; reading pauses above it
-     * @param maxRequestsInFlight the number of in-flight requests at which reading from a connection pauses
+     * @param maxRequestsInFlight the number of in-flight requests at which reading from a connection pauses; produce requests exceed
+     *     it while there is memory for them
      * @param maxConnections connections in all, {@code max.connections}
      * @param maxConnectionsPerIp connections of one client address, {@code max.connections.per.ip}
      * @param idleMs idle time after which a connection is closed, {@code connections.max.idle.ms}

@@ -85,21 +85,17 @@ class KafkaServerTest extends ServerOnSockets {
     }
 
     @Test
-    void responsesGivenInAnyOrderLeaveInRequestOrderAndReadingStopsAtTheLimit() throws Exception {
+    void responsesGivenInAnyOrderLeaveInRequestOrder() throws Exception {
         List<KafkaRequest> waiting = new CopyOnWriteArrayList<>();
         start(waiting::add);
         try (RawClient client = new RawClient(port)) {
             for (int i = 0; i < 150; i++) {
                 client.send(RawClient.frame(produce(new byte[1], (short) -1), i));
             }
-            await().until(() -> waiting.size() == 100);
+            await().until(() -> waiting.size() == 150);
             List<KafkaRequest> shuffled = new ArrayList<>(waiting);
             Collections.shuffle(shuffled, new Random(1));
-            assertThat(waiting).hasSize(100);
             shuffled.forEach(request -> request.respond(new ProduceResponse(new ProduceResponseData())));
-            await().until(() -> waiting.size() == 150);
-            waiting.subList(100, 150)
-                    .forEach(request -> request.respond(new ProduceResponse(new ProduceResponseData())));
             for (int i = 0; i < 150; i++) {
                 assertThat(client.readCorrelationId()).isEqualTo(i);
             }

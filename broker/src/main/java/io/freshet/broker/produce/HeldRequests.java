@@ -5,11 +5,9 @@ import io.freshet.common.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,15 +20,21 @@ import org.jspecify.annotations.Nullable;
  * Held requests stay charged to the request memory, which bounds them. Thread-safe; one thread at a time serves requests.
  */
 final class HeldRequests<T> {
-    private record Held<T>(T request, long deadlineNanos) {}
+    private record Held<T>(T request, long deadlineNanos, long serial) {}
 
     private final Scheduler scheduler;
     private final Function<T, String> connection;
     private final Predicate<T> mustWait;
     private final Consumer<T> serve;
-    private final ArrayDeque<Held<T>> queue = new ArrayDeque<>();
-    /** Requests held or just being served, by connection. */
-    private final Map<String, Integer> unserved = new HashMap<>();
+
+    /** The held requests by connection. A queue is empty only while its last request is being served. */
+    private final Map<String, ArrayDeque<Held<T>>> unserved = new HashMap<>();
+
+    /** The queues that are not empty, by the serial of their first request. A search thus skips a waiting connection in one step. */
+    private final TreeMap<Long, ArrayDeque<Held<T>>> queues = new TreeMap<>();
+
+    private long nextSerial;
+    private @Nullable String servedConnection;
 
     private volatile boolean attentive;
     private boolean overloaded;
@@ -59,8 +63,9 @@ final class HeldRequests<T> {
             if (!attentive || (!unserved.containsKey(from) && !mustWait.test(request))) {
                 return false;
             }
-            queue.add(new Held<>(request, deadlineNanos));
-            unserved.merge(from, 1, Integer::sum);
+            ArrayDeque<Held<T>> queue = unserved.computeIfAbsent(from, unknown -> new ArrayDeque<>());
+            queue.add(new Held<>(request, deadlineNanos, nextSerial++));
+            index(queue);
             return true;
         }
     }
@@ -73,7 +78,7 @@ final class HeldRequests<T> {
         synchronized (this) {
             overloaded = isAnyOverloaded;
             attentive = isAnyOverloaded || !unserved.isEmpty();
-            if (queue.isEmpty()) {
+            if (queues.isEmpty()) {
                 return;
             }
             wantsService = true;
@@ -93,18 +98,19 @@ final class HeldRequests<T> {
      */
     synchronized List<T> expired(long nowNanos, Consumer<T> onExpired) {
         List<T> late = new ArrayList<>();
-        Set<String> rejected = new HashSet<>();
-        queue.removeIf(held -> {
-            String from = connection.apply(held.request());
-            boolean isLate = rejected.contains(from) || nowNanos - held.deadlineNanos() >= 0;
-            if (isLate) {
-                rejected.add(from);
+        List<ArrayDeque<Held<T>>> all = List.copyOf(queues.values());
+        queues.clear();
+        for (ArrayDeque<Held<T>> queue : all) {
+            for (Held<T> held : queue.stream()
+                    .dropWhile(it -> nowNanos - it.deadlineNanos() < 0)
+                    .toList()) {
+                queue.removeLast();
                 late.add(held.request());
-                onExpired.accept(held.request());
-                left(held.request());
             }
-            return isLate;
-        });
+            index(queue);
+        }
+        late.forEach(onExpired);
+        late.forEach(this::left);
         return late;
     }
 
@@ -124,6 +130,7 @@ final class HeldRequests<T> {
             }
             serve.accept(request);
             synchronized (this) {
+                servedConnection = null;
                 left(request);
             }
         }
@@ -131,23 +138,28 @@ final class HeldRequests<T> {
 
     /** The oldest request that need not wait and has none of its connection before it. */
     private @Nullable T next() {
-        Set<String> waiting = new HashSet<>();
-        for (Iterator<Held<T>> all = queue.iterator(); all.hasNext(); ) {
-            T request = all.next().request();
-            if (waiting.contains(connection.apply(request))) {
-                continue;
-            }
+        for (ArrayDeque<Held<T>> queue : queues.values()) {
+            T request = queue.getFirst().request();
             if (!mustWait.test(request)) {
-                all.remove();
+                queues.remove(queue.removeFirst().serial());
+                index(queue);
+                servedConnection = connection.apply(request);
                 return request;
             }
-            waiting.add(connection.apply(request));
         }
         return null;
     }
 
+    private void index(ArrayDeque<Held<T>> queue) {
+        if (!queue.isEmpty()) {
+            queues.put(queue.getFirst().serial(), queue);
+        }
+    }
+
     private void left(T request) {
-        unserved.computeIfPresent(connection.apply(request), (from, count) -> count == 1 ? null : count - 1);
+        unserved.computeIfPresent(
+                connection.apply(request),
+                (from, queue) -> queue.isEmpty() && !from.equals(servedConnection) ? null : queue);
         attentive = overloaded || !unserved.isEmpty();
     }
 }

@@ -70,11 +70,12 @@ final class VerifiedOrder<T> {
     private void serveRest(String from) {
         for (T next = next(from); next != null; next = next(from)) {
             Optional<CompletableFuture<VerificationResult>> verification = verify.apply(next);
-            if (verification.isPresent()) {
+            // A callback on a completed verification would recurse once for each queued request.
+            if (verification.isPresent() && !verification.get().isDone()) {
                 serveWhenVerified(from, next, verification.get());
                 return;
             }
-            serve.accept(next, VerificationResult.NOT_NEEDED);
+            serve.accept(next, verification.map(CompletableFuture::join).orElse(VerificationResult.NOT_NEEDED));
         }
     }
 

@@ -21,10 +21,16 @@ class HeldRequestsTest {
                 scheduled.add(task);
                 return () -> scheduled.remove(task);
             },
-            request -> request.substring(0, 1),
+            this::connectionOf,
             request -> fullLanes.contains(laneOf(request)) && !moved.contains(request),
             this::serve);
     private String pauseAt = "";
+    private int lookups;
+
+    private String connectionOf(String request) {
+        lookups++;
+        return request.substring(0, 1);
+    }
 
     private static String laneOf(String request) {
         return request.contains(":") ? request.substring(request.indexOf(':') + 1) : "0";
@@ -134,5 +140,19 @@ class HeldRequestsTest {
         scheduled.remove().run();
         assertThat(served).containsExactly("b1");
         assertThat(held.hold("a3", 20)).isFalse();
+    }
+
+    @Test
+    void servingDoesNotScanTheBacklogOfAWaitingConnection() {
+        overload("0");
+        overload("1");
+        for (int i = 0; i < 1_000; i++) {
+            held.hold("a" + i + ":0", 10);
+            held.hold("b" + i + ":1", 10);
+        }
+        makeRoom("1");
+        scheduled.remove().run();
+        assertThat(served).hasSize(1_000);
+        assertThat(lookups).isLessThan(10_000);
     }
 }

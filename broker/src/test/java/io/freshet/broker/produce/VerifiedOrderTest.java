@@ -4,6 +4,7 @@ package io.freshet.broker.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,5 +51,15 @@ class VerifiedOrderTest {
         verifications.get("a3").complete(VerificationResult.NOT_NEEDED);
         order.handle("a5");
         assertThat(served).containsExactly("b1", "a1", "a2", "a3", "a4", "a5");
+    }
+
+    @Test
+    void aLongQueueOfCompletedVerificationsDoesNotOverflowTheStack() {
+        verifications.put("a1", new CompletableFuture<>());
+        verifications.put("a2", CompletableFuture.completedFuture(VerificationResult.NOT_NEEDED));
+        order.handle("a1");
+        Collections.nCopies(20_000, "a2").forEach(order::handle);
+        verifications.get("a1").complete(VerificationResult.NOT_NEEDED);
+        assertThat(served).hasSize(20_001);
     }
 }

@@ -44,7 +44,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final RequestAdmission admission;
     private final String id;
     private final @Nullable SaslAuthenticator authenticator;
-    private final RequestOrder order = new RequestOrder();
+    private final RequestOrder order;
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -70,6 +70,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.reader = reader;
         this.parser = parser;
         this.admission = new RequestAdmission(parts, parser, this);
+        this.order = new RequestOrder(parts.config().limits().maxRequestsInFlight(), parts.pipelines());
         this.id = id;
         this.authenticator = authenticator;
         this.lastActivityNanos = parts.clock().nanoTime();
@@ -312,7 +313,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 && (authenticator == null || !authenticator.isBusy())
                 && !admission.isBusy()
                 && !order.hasNext()
-                && order.pendingCount() < parts.config().limits().maxRequestsInFlight();
+                && order.hasRoom();
     }
 
     private void admitNext() {

@@ -146,6 +146,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         apis,
                         memory,
                         RequestHeap.of(Runtime.getRuntime().maxMemory(), clock),
+                        new ProducePipelines(limits, Runtime.getRuntime().maxMemory()),
                         new ResponseMemory(config.responses()),
                         counts,
                         new ConnectionRates(),

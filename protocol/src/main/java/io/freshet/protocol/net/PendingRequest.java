@@ -32,6 +32,12 @@ final class PendingRequest implements KafkaRequest {
     private final ResponseMemory.Account responseMemory;
     private final AtomicBoolean responded = new AtomicBoolean();
 
+    /** The frame and the estimated heap, including that of the response. */
+    final long memoryBytes;
+
+    /** Set before the handler is called. It outlasts the connection if the handler still holds the request. */
+    ProducePipelines.@Nullable Charge charge;
+
     /**
      * The monotonic times at which the handler was called, the handler returned, and the response was ready. These and all following fields
      * are confined to the event loop.
@@ -55,12 +61,14 @@ final class PendingRequest implements KafkaRequest {
             AbstractRequest body,
             Frame frame,
             RequestMemory.@Nullable Grant heap,
+            long heapBytes,
             long receivedNanos) {
         this.connection = connection;
         this.context = context;
         this.body = body;
         this.frame = frame;
         this.heap = heap;
+        this.memoryBytes = Frame.pooledBytes(frame.bytes().capacity()) + heapBytes + ProducePipelines.REQUEST_BYTES;
         this.responseMemory = connection.openAccount();
         this.receivedNanos = receivedNanos;
     }
@@ -91,6 +99,9 @@ final class PendingRequest implements KafkaRequest {
     /** Also releases the request's share of the heap, unless its response remains to be sent. */
     void releaseFrame() {
         frame.release();
+        if (outgoing == null) {
+            releaseCharge();
+        }
         if (outgoing == null || outgoing.isEmpty()) {
             releaseHeap();
             responseMemory.close();
@@ -104,18 +115,24 @@ final class PendingRequest implements KafkaRequest {
         }
     }
 
+    private void releaseCharge() {
+        if (charge != null) {
+            charge.release();
+        }
+    }
+
     /** The outgoing bytes, which now belong to the caller. */
     List<ByteBuf> takeOutgoing() {
         List<ByteBuf> buffers = outgoing == null ? List.of() : outgoing;
         outgoing = null;
+        releaseCharge();
         return buffers;
     }
 
     /** Frees outgoing bytes that were not handed to the channel, and the response's records. Event loop only. */
     void dropOutgoing() {
         if (outgoing != null) {
-            outgoing.forEach(ByteBuf::release);
-            outgoing = null;
+            takeOutgoing().forEach(ByteBuf::release);
         }
         releaseRecords();
     }

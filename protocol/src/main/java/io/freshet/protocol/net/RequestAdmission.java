@@ -20,6 +20,7 @@ final class RequestAdmission implements RequestMemory.Holder {
     private RequestMemory.@Nullable Grant grant;
     private RequestParser.@Nullable Parsed parsed;
     private @Nullable RuntimeException failure;
+    private long heapBytes;
     private boolean isOnWorker;
     private boolean isClosed;
 
@@ -37,9 +38,9 @@ final class RequestAdmission implements RequestMemory.Holder {
     /** Takes the next frame. Throws a RuntimeException if it is malformed or too expensive. */
     void offer(Frame ownedFrame) {
         frame = ownedFrame;
-        long cost = parser.cost(ownedFrame.bytes().nioBuffer(), parts.heap().maxRequestBytes());
-        if (cost > RequestHeap.UNCOUNTED_BYTES) {
-            grant = parts.heap().budget().acquire((int) cost, this);
+        heapBytes = parser.cost(ownedFrame.bytes().nioBuffer(), parts.heap().maxRequestBytes());
+        if (heapBytes > RequestHeap.UNCOUNTED_BYTES) {
+            grant = parts.heap().budget().acquire((int) heapBytes, this);
         }
     }
 
@@ -71,6 +72,7 @@ final class RequestAdmission implements RequestMemory.Holder {
                 result.body(),
                 waiting,
                 heap,
+                heapBytes,
                 parts.clock().nanoTime());
     }
 

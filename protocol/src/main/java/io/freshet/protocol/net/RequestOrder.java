@@ -20,10 +20,27 @@ final class RequestOrder {
     /** Started requests that await a response. They are all of the same kind. */
     private final ArrayDeque<PendingRequest> pending = new ArrayDeque<>();
 
+    private final int maxRequests;
+    private final ProducePipelines pipelines;
+    private long pendingBytes;
+
     /** Produce requests that completed without a response and whose records are not yet visible to readers. */
     private int unsettled;
 
     private @Nullable PendingRequest next;
+
+    RequestOrder(int maxRequests, ProducePipelines pipelines) {
+        this.maxRequests = maxRequests;
+        this.pipelines = pipelines;
+    }
+
+    /** Whether the requests in flight, including those whose responses wait for earlier ones, leave room for another. */
+    boolean hasRoom() {
+        PendingRequest last = pending.peekLast();
+        return last != null && last.header().apiKey() == ApiKeys.PRODUCE
+                ? pipelines.hasRoom(pending.size(), pendingBytes)
+                : pending.size() < maxRequests;
+    }
 
     /** Takes the request that was read last; {@link #begin} hands it out when its turn has come. */
     void add(PendingRequest request) {
@@ -51,6 +68,8 @@ final class RequestOrder {
             return null;
         }
         next = null;
+        request.charge = pipelines.charge(pending.size(), request.memoryBytes);
+        pendingBytes += request.memoryBytes;
         pending.add(request);
         return request;
     }
@@ -73,7 +92,11 @@ final class RequestOrder {
     @Nullable
     PendingRequest pollCompleted() {
         PendingRequest head = pending.peek();
-        return head == null || head.outgoing == null ? null : pending.poll();
+        if (head == null || head.outgoing == null) {
+            return null;
+        }
+        pendingBytes -= head.memoryBytes;
+        return pending.poll();
     }
 
     int pendingCount() {

@@ -22,6 +22,7 @@ record ServerParts(
         EnabledApis apis,
         RequestMemory memory,
         RequestHeap heap,
+        ProducePipelines pipelines,
         ResponseMemory responses,
         ConnectionCounts counts,
         ConnectionRates rates,

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.List;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how many requests a connection may have in flight while the handler does not respond. */
+class RequestsInFlightTest extends ServerOnSockets {
+    private static final int MEMORY_BYTES = 8 << 20;
+    private static final int SENT = 1_000;
+
+    private final LinkedBlockingDeque<KafkaRequest> waiting = new LinkedBlockingDeque<>();
+
+    @BeforeEach
+    void startStalled() {
+        start(config().withLimits(config().limits().withRequestMemoryBytes(MEMORY_BYTES)), waiting::add);
+    }
+
+    @AfterEach
+    void completeAll() {
+        waiting.forEach(request -> request.disconnect("the test has ended"));
+    }
+
+    @Test
+    void theHeapBoundsSmallRequestsAndTheResponsesThatWaitInOrder() throws Exception {
+        try (RawClient client = new RawClient(port)) {
+            int admitted = flood(client, small(), 300);
+            assertThat(admitted).isLessThan(400);
+            while (waiting.size() > 1) {
+                respond(waiting.removeLast());
+            }
+            assertThat(settledCount(1)).isEqualTo(1);
+
+            for (int i = admitted - 1; i < SENT; i++) {
+                respond(waiting.take());
+            }
+            for (int i = 0; i < SENT; i++) {
+                assertThat(client.readCorrelationId()).isEqualTo(i);
+            }
+            assertThat(flood(client, small(), admitted)).isEqualTo(admitted);
+        }
+    }
+
+    @Test
+    void aClosedConnectionCountsUntilItsRequestsComplete() throws Exception {
+        try (RawClient first = new RawClient(port);
+                RawClient second = new RawClient(port);
+                RawClient third = new RawClient(port)) {
+            int alone = flood(first, small(), 300);
+            for (int i = 0; i < 10; i++) {
+                respond(waiting.removeLast());
+            }
+            waiting.removeLast().disconnect("test");
+            assertThat(first.isClosedByServer()).isTrue();
+            assertThat(flood(second, small(), 200)).isLessThan(300);
+
+            waiting.removeLast().disconnect("test");
+            assertThat(second.isClosedByServer()).isTrue();
+            while (!waiting.isEmpty()) {
+                respond(waiting.remove());
+            }
+            await().until(() -> memoryInUse() == 0);
+            assertThat(flood(third, small(), alone)).isEqualTo(alone);
+        }
+    }
+
+    @Test
+    void aStalledConnectionLeavesRequestMemoryForOthers() throws Exception {
+        AbstractRequest large = produce(new byte[200_000], (short) -1);
+        try (RawClient stalled = new RawClient(port);
+                RawClient other = new RawClient(port)) {
+            flood(stalled, large, 5);
+            assertThat(memoryInUse()).isLessThan(MEMORY_BYTES / 3.0);
+            flood(other, large, 5);
+        }
+    }
+
+    @Test
+    void otherApisStopAtTheCount() throws Exception {
+        try (RawClient client = new RawClient(port)) {
+            assertThat(flood(client, new WriteTxnMarkersRequest.Builder(List.of()).build((short) 1), 100))
+                    .isEqualTo(100);
+        }
+    }
+
+    @Test
+    void aHandlerCanReleaseTheRequestMemoryEarly() throws Exception {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.frame(small(), 1));
+            KafkaRequest request = waiting.take();
+            request.releaseRequestMemory();
+            assertThat(memoryInUse()).isZero();
+            respond(request);
+            assertThat(client.readCorrelationId()).isEqualTo(1);
+        }
+    }
+
+    /** Returns how many of the requests reach the handler. */
+    private int flood(RawClient client, AbstractRequest request, int minAdmitted) {
+        int before = waiting.size();
+        pool.submit(() -> {
+            for (int i = 0; i < SENT; i++) {
+                client.send(RawClient.frame(request, i));
+            }
+            return SENT;
+        });
+        return settledCount(before + minAdmitted) - before;
+    }
+
+    private int settledCount(int min) {
+        AtomicInteger last = new AtomicInteger();
+        await().during(300, TimeUnit.MILLISECONDS)
+                .until(() -> last.getAndSet(waiting.size()) == last.get() && last.get() >= min);
+        return last.get();
+    }
+
+    private static AbstractRequest small() {
+        return produce(new byte[1], (short) -1);
+    }
+
+    private static void respond(KafkaRequest request) {
+        request.respond(new ProduceResponse(new ProduceResponseData()));
+    }
+}
