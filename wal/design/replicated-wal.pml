@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0
+ *
+ * A Spin model of the replicated WAL: its owner, the three stores of its placement, and the brokers that take it over.
+ * ReplicatedWalSpinTest runs it; see tests/design/testing.md.
+ *
+ * A store is a position of the placement, and its state is relative to the mark that the quorum has recorded there. Incarnations
+ * never repeat, so they need no numbers, and restarts and placement changes are unbounded. Any step can be delayed forever,
+ * which covers lost messages and failed processes. The owner never learns that it is fenced.
+ *
+ * The model assumes that:
+ *  - the three stores are different voters;
+ *  - a replica orders puts and fences, so it confirms no put that an earlier fence response omitted;
+ *  - a fence lasts as long as the incarnation;
+ *  - the quorum never applies a placement change after a later one, or after the owner counts that store again;
+ *  - a LOST store stays LOST when it restarts. Otherwise it counts as rolled back.
+ */
+
+#ifndef SLOTS
+#define SLOTS 2      /* 1 or 2; all can be in flight */
+#endif
+#ifndef BROKERS
+#define BROKERS 1    /* recovering brokers */
+#endif
+#ifndef BAD_DISKS
+#define BAD_DISKS 1  /* stores that can lose data; stores are symmetric, so these are the first ones */
+#endif
+#ifndef ROLLBACK
+#define ROLLBACK 1   /* whether they can lose it unnoticed */
+#endif
+#ifndef BUG
+#define BUG NO_BUG
+#endif
+
+mtype:bug = {
+  NO_BUG,
+  ONE_COPY,               /* the owner acknowledges with one store */
+  UNCHECKED_PUT,          /* a replica accepts a put for another incarnation */
+  STALE_RESPONSE,         /* a delayed response of the previous store counts for its successor */
+  STALE_CONFIRMATION,     /* the owner stops counting a store, but not for the slots in flight */
+  EARLY_ADMISSION,        /* an admission does not wait for the trim */
+  EARLY_WITHDRAWAL,       /* a withdrawal does not wait for the trim */
+  FENCED_CHANGE,          /* the quorum accepts a placement from a fenced owner */
+  NO_FENCE,               /* a store reports its slots without fencing the WAL */
+  TRUST_RESTARTED,        /* RESTARTED counts as CURRENT */
+  TRUST_LOST,             /* LOST counts as RESTARTED */
+  ONLY_CURRENT,           /* only a CURRENT store refutes a pair */
+  NO_BUCKET_COPY,         /* a slot that was seen in one store is not copied */
+  OWN_END                 /* a broker ignores the end in the bucket */
+};
+
+/* Standings. A report without a standing is a response that has not arrived. */
+mtype = { CURRENT, RESTARTED, LOST };
+
+/* Sets of slots are bit masks. */
+#define SLOT(n)         (1 << (n))
+#define BELOW(n)        (SLOT(n) - 1)
+#define RANGE(from, to) (BELOW(to) & ~BELOW(from))
+#define IN_ANY(set)     (set(0) | set(1) | set(2))
+#define IN_TWO(set)     (set(0) & set(1) | set(0) & set(2) | set(1) & set(2))
+#define NONE            255
+
+/* The quorum */
+bool ownerFenced;
+byte start;                  /* slots below it are uploaded and trimmed */
+bool marked[3] = true;
+
+/* The replicas */
+mtype standing[3] = CURRENT;
+byte held[3];                /* slots on disk that the recorded incarnation wrote */
+bool fenced[3];              /* in memory only */
+byte responses[3];           /* put responses that were sent; each can arrive at any time, and more than once */
+
+/* The owner */
+bool counted[3] = true;
+byte confirmed[3];
+byte acked;                  /* slots below it are acknowledged */
+
+/* The bucket */
+byte copied;
+byte walEnd = NONE;
+
+hidden byte i, candidate;    /* used within one step only */
+
+#define HELD(s)      held[s]
+#define CONFIRMED(s) confirmed[s]
+
+/* ---- Properties ---- */
+
+/* Spin reports a violated assertion by its text, so each property is assigned to a variable with its name. */
+hidden byte acknowledgedBelowEnd, readableBelowEnd, oneEnd, noNeedlessWait;
+#define CHECK(property, condition) property = (condition); assert(property)
+
+inline checkEnd() {
+  CHECK(acknowledgedBelowEnd, acked <= walEnd);
+  CHECK(readableBelowEnd, walEnd == NONE || BAD_DISKS > 1 || !(RANGE(start, walEnd) & ~(IN_ANY(HELD) | copied)))
+}
+
+/* ---- Stores ---- */
+
+#define ACCEPTS(n) (marked[s] && !fenced[s] && (standing[s] == CURRENT || BUG == UNCHECKED_PUT) \
+                    && (RANGE(start, SLOTS) & ~responses[s] & SLOT(n)))
+#define AWAITS(n)  (counted[s] && n >= acked && (responses[s] & ~confirmed[s] & SLOT(n)))
+#define IS_BAD     (marked[s] && s < BAD_DISKS)
+#define MAY_CHANGE (!counted[s] && (!ownerFenced || BUG == FENCED_CHANGE))
+#define IS_TRIMMED (!(confirmed[s] & RANGE(start, acked)))
+
+inline put(n) {
+  held[s] = held[s] | SLOT(n);
+  responses[s] = responses[s] | SLOT(n)
+}
+
+inline restart(newStanding, keptSlots) {
+  standing[s] = newStanding;
+  held[s] = held[s] & keptSlots;
+  fenced[s] = false;
+  checkEnd()
+}
+
+/* The quorum records another mark, or none. Reads no longer find the slots of the previous one, and the owner ignores its responses. */
+inline record(hasMark) {
+  marked[s] = hasMark;
+  standing[s] = CURRENT;
+  held[s] = 0;
+  fenced[s] = false;
+  responses[s] = (BUG == STALE_RESPONSE -> responses[s] : 0)
+}
+
+proctype store(byte s) {
+  do
+  /* The replica syncs a slot and responds. The owner receives the response later. */
+  :: d_step { ACCEPTS(0) -> put(0) }
+  :: d_step { ACCEPTS(1) -> put(1) }
+  :: d_step { AWAITS(0) -> confirmed[s] = confirmed[s] | SLOT(0) }
+  :: d_step { AWAITS(1) -> confirmed[s] = confirmed[s] | SLOT(1) }
+
+  /* The replica restarts with its disk intact, emptied or rolled back. */
+  :: d_step { marked[s] && standing[s] == CURRENT -> restart(RESTARTED, BELOW(SLOTS)) }
+  :: d_step { IS_BAD && standing[s] != LOST -> restart(LOST, 0) }
+  :: d_step { IS_BAD && ROLLBACK && (held[s] & SLOT(0)) -> restart(RESTARTED, ~SLOT(0)) }
+  :: d_step { IS_BAD && ROLLBACK && (held[s] & SLOT(1)) -> restart(RESTARTED, ~SLOT(1)) }
+
+  /* The owner stops counting the store, for any reason. If no change can follow, this equals losing the store's responses. */
+  :: d_step { counted[s] && (!ownerFenced || BUG == FENCED_CHANGE) ->
+       counted[s] = false;
+       confirmed[s] = confirmed[s] & BELOW((BUG == STALE_CONFIRMATION -> SLOTS : acked)) }
+
+  /* Withdrawal */
+  :: d_step { MAY_CHANGE && marked[s] && (IS_TRIMMED || BUG == EARLY_WITHDRAWAL) -> record(false) }
+
+  /* Admission of a new incarnation or of another voter: neither has slots under its mark. An incarnation that returns after a
+     withdrawal, with its slots and delayed responses, is this step followed by puts. An outdated mark is this step and a restart. */
+  :: d_step { MAY_CHANGE && (IS_TRIMMED || BUG == EARLY_ADMISSION) -> record(true) }
+
+  /* The owner learns that the quorum has recorded the store, possibly after it was fenced. */
+  :: d_step { marked[s] && !counted[s] -> counted[s] = true }
+  od
+}
+
+/* ---- The owner and the quorum ---- */
+
+proctype owner() {
+  do
+  :: d_step { (BUG == ONE_COPY -> IN_ANY(CONFIRMED) : IN_TWO(CONFIRMED)) & SLOT(acked) -> acked++; checkEnd() }
+
+  /* A trim. Replicas delete the slot at the earliest possible time. */
+  :: d_step { !ownerFenced && start < acked ->
+       for (i : 0 .. 2) {
+         held[i] = held[i] & ~SLOT(start);
+         responses[i] = responses[i] & ~SLOT(start);
+         confirmed[i] = confirmed[i] & ~SLOT(start)
+       }
+       start++ }
+
+  :: d_step { !ownerFenced -> ownerFenced = true }
+  od
+}
+
+/* ---- Takeover ---- */
+
+#define SEEN(s)       seen[s]
+#define FIRST_GAP     ((BELOW(start) | IN_ANY(SEEN)) & SLOT(0) -> ((BELOW(start) | IN_ANY(SEEN)) & SLOT(1) -> 2 : 1) : 0)
+#define SEEN_ONCE     (RANGE(start, FIRST_GAP) & ~IN_TWO(SEEN))
+#define IS_PENDING(s) (marked[s] && !report[s])
+
+/* Every store that has responded lacks the first gap. A pair is refuted if the owner can never have both confirmations of it. */
+#define IS_CURRENT(s) (report[s] == CURRENT || BUG == TRUST_RESTARTED && report[s] == RESTARTED)
+#define IS_LOST(s)    (report[s] == LOST && BUG != TRUST_LOST)
+#define REFUTED(a, b) (!marked[a] || !marked[b] || IS_CURRENT(a) || IS_CURRENT(b) \
+                       || report[a] && report[b] && !(IS_LOST(a) && IS_LOST(b)) && BUG != ONLY_CURRENT)
+#define MAY_END       (REFUTED(0, 1) && REFUTED(0, 2) && REFUTED(1, 2))
+
+/* Two CURRENT stores must suffice, and so must all marked stores unless two are LOST. */
+#define REPORTS(kind) ((report[0] == kind) + (report[1] == kind) + (report[2] == kind))
+#define MUST_END      (REPORTS(CURRENT) >= 2 || !IN_ANY(IS_PENDING) && REPORTS(LOST) < 2)
+
+/* A fence in another incarnation than the recorded one is omitted, because the next restart would forget it. */
+inline fence(s) {
+  fenced[s] = (standing[s] == CURRENT && BUG != NO_FENCE);
+  report[s] = standing[s];
+  seen[s] = held[s];
+  CHECK(noNeedlessWait, MAY_END || !MUST_END)
+}
+
+/* One attempt. It starts after the owner is fenced, when the placement and the start no longer change. */
+proctype broker() {
+  mtype report[3];
+  byte seen[3];
+  do
+  :: d_step { ownerFenced && IS_PENDING(0) -> fence(0) }
+  :: d_step { ownerFenced && IS_PENDING(1) -> fence(1) }
+  :: d_step { ownerFenced && IS_PENDING(2) -> fence(2) }
+
+  /* The broker copies the slots that it saw once, which must still exist, and writes the end with put-if-absent. */
+  :: d_step { ownerFenced && MAY_END && !(SEEN_ONCE & ~IN_ANY(HELD)) ->
+       copied = copied | (BUG == NO_BUCKET_COPY -> 0 : SEEN_ONCE);
+       candidate = (walEnd == NONE || BUG == OWN_END -> FIRST_GAP : walEnd);
+       CHECK(oneEnd, walEnd == NONE || walEnd == candidate);
+       walEnd = candidate;
+       for (i : 0 .. 2) { report[i] = 0; seen[i] = 0 }
+       checkEnd() }
+     break
+  od;
+  false /* A process that exits would only add states. */
+}
+
+init {
+  atomic {
+    run store(0); run store(1); run store(2); run owner(); run broker();
+    if
+    :: BROKERS == 2 -> run broker()
+    :: else
+    fi
+  }
+}
