@@ -60,6 +60,9 @@ public final class FreshetVersion {
     /** Log start offsets beyond the uploaded records, and purges that start an erasure. */
     public static final short ERASURE = PAGED_INDEXES;
 
+    /** Express WALs on the disks of voters, and a recorded default WAL. */
+    public static final short REPLICATED_WAL = PAGED_INDEXES;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, PAGED_INDEXES);
 

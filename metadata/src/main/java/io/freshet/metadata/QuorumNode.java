@@ -3,6 +3,7 @@ package io.freshet.metadata;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.MetadataNode.ImageListener;
 import io.freshet.metadata.control.ActiveController;
@@ -42,6 +43,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataDelta;
@@ -74,6 +77,7 @@ public final class QuorumNode implements MetadataNode {
     private final Optional<ManifestFollower> follower;
     private final NodeThreads threads;
     private final FreshetVersion.Range versions;
+    private final Map<String, ?> staticConfig;
     private final CommitPath path;
     private final MirrorBarrier barrier;
     private final ClusterController controller;
@@ -100,6 +104,7 @@ public final class QuorumNode implements MetadataNode {
         this.threads = parts.threads;
         this.state = new ClusterState(store, log);
         this.versions = parts.versions;
+        this.staticConfig = parts.inputs.staticConfig();
         this.path = parts.path.apply(new Host());
         MeterRegistry registry = parts.registry;
         this.commands = new CommandQueue(log, state, threads.metadata(), parts.inputs.clock(), registry, path::owned);
@@ -343,6 +348,16 @@ public final class QuorumNode implements MetadataNode {
         return log.describeQuorum();
     }
 
+    /** The last voter set in this node's log. From any thread. */
+    public Set<Integer> voterIds() {
+        return log.voterIds();
+    }
+
+    /** The controller listener of a node in that set. From any thread. */
+    public Optional<Node> voter(int nodeId) {
+        return log.voter(nodeId);
+    }
+
     /** Where the controller listener of the quorum's leader is, as far as this node knows. From any thread. */
     public Optional<Node> leaderNode() {
         OptionalInt leaderId = log.leaderAndEpoch().leaderId();
@@ -366,6 +381,15 @@ public final class QuorumNode implements MetadataNode {
             return CompletableFuture.completedFuture(new AddRaftVoterResponseData()
                     .setErrorCode(Errors.INVALID_REQUEST.code())
                     .setErrorMessage(objection.get()));
+        }
+        if (request instanceof RemoveRaftVoterRequestData
+                && voterIds().size() == WalPlacement.EXPRESS_QUORUM
+                && manifests().wals().stream().anyMatch(wal -> wal.placement().isReplicated() && !wal.isFreed())) {
+            return CompletableFuture.completedFuture(
+                    new RemoveRaftVoterResponseData()
+                            .setErrorCode(Errors.INVALID_REQUEST.code())
+                            .setErrorMessage(
+                                    "The replicated WAL cannot acknowledge writes with one voter. Add a voter first, or restart the brokers with wal.lanes=s3 and wal.lane=s3"));
         }
         return log.handleRequest(request, apiVersion, listener);
     }
@@ -506,6 +530,7 @@ public final class QuorumNode implements MetadataNode {
             List<ApiMessageAndVersion> first = new ArrayList<>(bootstrap);
             first.add(FreshetVersion.record(versions.newest()));
             first.addAll(local.undo().bootstrap(versions.newest()));
+            first.addAll(DefaultWal.bootstrap(staticConfig, voterIds().size()));
             log.append(leader.epoch(), first);
             log.flush();
         } catch (FreshetException e) {

@@ -3,6 +3,7 @@ package io.freshet.rpc;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.EnvelopeRequest;
 
 /** The protocols that share Kafka's ENVELOPE request. The first byte identifies one, so a request can be authorized before it is parsed. */
@@ -13,6 +14,8 @@ public enum EnvelopeProtocol {
     BROKER_CALL(2, true),
     /** To the controller listener of the active controller: a binary frame with the magic FRCQ. */
     METADATA_COMMAND('F', false),
+    /** To the controller listener of any voter: a request to its WAL replica. */
+    WAL_REPLICA('W', true),
     /** Between brokers: a JSON object. */
     BROKER_QUERY('{', false);
 
@@ -36,6 +39,11 @@ public enum EnvelopeProtocol {
             data.writeByte(firstByte);
         }
         return new EnvelopeRequest.Builder(data.writeRaw(parts).written(), new byte[0], new byte[0]);
+    }
+
+    /** Like {@link #wrap}, but sends the parts without copying them. They must not change until the request has ended. */
+    public AbstractRequest.Builder<EnvelopeRequest> gather(List<ByteBuffer> parts) {
+        return new GatheredEnvelope(isPrefix ? new byte[] {firstByte} : new byte[0], parts);
     }
 
     public boolean matches(EnvelopeRequest envelope) {

@@ -36,6 +36,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.StoreMark;
 import io.freshet.http.ConsoleServer;
+import io.freshet.metadata.DefaultWal;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MetadataNodes;
@@ -70,6 +71,7 @@ import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.LaneNames;
 import io.freshet.server.wal.LaneSettlement;
 import io.freshet.server.wal.WalDevices;
+import io.freshet.server.wal.WalSelection;
 import io.freshet.storage.StreamStorage;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.s3.S3Wal;
@@ -96,7 +98,9 @@ final class BrokerWiring {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerWiring.class);
     private static final int MAX_QUEUED_STORAGE_REQUESTS = 64;
 
-    private final ServerConfig config;
+    /** Includes the default WAL of the cluster once the metadata is loaded. */
+    private ServerConfig config;
+
     private final NodeRuntime runtime;
     private final WalDevices walDevices;
     private final Readiness readiness;
@@ -159,14 +163,14 @@ final class BrokerWiring {
         opened.add("object store of a failed start", earlyStore);
         HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
         Security security = openSecurity();
-        WalWiring wal = new WalWiring(config, runtime, walDevices);
+
         BlockWalStart blockWal = opened.add("WAL of a failed start", new BlockWalStart(config, runtime, walDevices));
 
         Quorum quorum = loadMetadata(home, earlyStore, mayFormat);
+        WalWiring wal = new WalWiring(config, runtime, walDevices);
         http.metrics().add(QuorumSeries.of(quorum.node));
-        Supplier<List<String>> voterProblems = config.quorum().isController()
-                ? QuorumWatch.start(quorum.node, config, runtime, opened)::problems
-                : List::of;
+        Supplier<List<String>> voterProblems =
+                config.quorum().isController() ? quorum.wiring.watchVoter(quorum.node, opened) : List::of;
         authenticate(security, quorum, http);
         Registration registration = register(quorum, security, blockWal);
         String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
@@ -253,7 +257,7 @@ final class BrokerWiring {
 
     private Quorum loadMetadata(
             MetadataBootstrap home, BackgroundOpen<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
-        MetadataWiring wiring = new MetadataWiring(config, runtime);
+        MetadataWiring wiring = new MetadataWiring(config, runtime, endOfService::mayRejoin);
         readiness.phase("checking the object store");
         StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
         WalStorePool pool = opened.add("WAL stores", storageWiring.openWalStores());
@@ -262,12 +266,16 @@ final class BrokerWiring {
         readiness.phase("opening the metadata directory");
         QuorumNode node = wiring.start(mirror, readiness, opened);
         StoreMark mark = admission.admit(node);
+        config = WalSelection.resolve(
+                config, DefaultWal.of(node.image().configs()), node.voterIds().size());
+        wiring.brokerConfigs().useClusterDefaults(config.kafka());
         long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
         ObjectStore store = new MarkingStore(found.store(), config.nodeId(), orphanGraceMs, runtime.clock());
         WalStoreOwner owner = new WalStoreOwner(
                 node.clusterId(), mark.storeId(), () -> node.manifests().wals());
-        WalStores walStores = new WalStores(store, pool::open, owner, sessionMs);
+        WalStores walStores = new WalStores(
+                store, pool::open, owner, sessionMs, opened.add("WAL replica connections", wiring.replicas(node)));
         return new Quorum(
                 wiring, node, store, mark, walStores, new FencingHealth(config.wal(), found.store(), pool::open));
     }
@@ -283,7 +291,7 @@ final class BrokerWiring {
         readiness.phase("registering the broker");
         WalWiring.requireVersion(config.wal(), quorum.node.image());
         ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
-        WalLanes lanes = blockWal.claim(quorum.node).in(quorum.mark);
+        WalLanes lanes = blockWal.claim(quorum.node, config.wal()).in(quorum.mark);
         long brokerEpoch =
                 quorum.wiring.register(quorum.node, ports.byListener(), lanes).brokerEpoch();
         Membership membership = opened.add("membership", quorum.wiring.membership(quorum.node));
@@ -316,7 +324,11 @@ final class BrokerWiring {
         long sessionMs = Waiting.on(
                 "The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, membership.sessionTimeoutMs());
         return new WalStores(
-                stores.main(), stores.opener(), stores.owner(), Math.max(sessionMs, stores.ownerLeaseMs()));
+                stores.main(),
+                stores.opener(),
+                stores.owner(),
+                Math.max(sessionMs, stores.ownerLeaseMs()),
+                stores.replicas());
     }
 
     private static boolean routesByZone(SharedServices shared, MetadataImage image) {

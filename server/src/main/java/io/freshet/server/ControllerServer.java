@@ -19,14 +19,15 @@ import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.server.admission.MetadataBootstrap;
-import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,11 +87,12 @@ public final class ControllerServer implements NodeServer {
         http.complete();
         MetadataFormat.requireFormatted(config.metadataDirectory());
         readiness.phase("waiting for the metadata quorum's leader");
-        QuorumNode started = new MetadataWiring(config, runtime).launch(mirror(runtime), readiness.liveness(), opened);
-        QuorumWatch quorum = QuorumWatch.start(started, config, runtime, opened);
+        MetadataWiring wiring = new MetadataWiring(config, runtime);
+        QuorumNode started = wiring.launch(mirror(runtime), readiness.liveness(), opened);
+        Supplier<List<String>> problems = wiring.watchVoter(started, opened);
         http.metrics().add(QuorumSeries.of(started));
         endOfService.watchMetadata(started.fault());
-        started.ready().thenRun(() -> readiness.ready(quorum::problems));
+        started.ready().thenRun(() -> readiness.ready(problems));
         return started;
     }
 

@@ -24,6 +24,7 @@ import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
+import io.freshet.metadata.DefaultWal;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MetadataNodeConfig;
@@ -39,12 +40,17 @@ import io.freshet.metadata.remote.CommandRouting;
 import io.freshet.metadata.remote.EnvelopeChannel;
 import io.freshet.metadata.remote.EnvelopeSettings;
 import io.freshet.metadata.undo.UndoState;
+import io.freshet.server.health.QuorumWatch;
+import io.freshet.server.health.ReplicaAdmission;
 import io.freshet.server.health.SocketProbes;
 import io.freshet.server.lifecycle.Liveness;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
 import io.freshet.server.quorum.ControllerListener;
 import io.freshet.server.quorum.ControllerRegistrar;
+import io.freshet.server.quorum.VoterReplicas;
+import io.freshet.wal.replica.LocalReplica;
+import io.freshet.wal.replica.Replica;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -56,6 +62,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.network.ChannelBuilder;
@@ -84,10 +92,20 @@ public final class MetadataWiring {
             new AtomicReference<>(ConfigurationsImage.EMPTY);
     private final BrokerConfigs brokerConfigs;
     private final AuthorizerWiring permissions;
+    private final BooleanSupplier rejoins;
+
+    private Optional<Replica> replica = Optional.empty();
+    private Supplier<List<String>> replicaProblems = List::of;
     private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
 
     public MetadataWiring(ServerConfig config, NodeRuntime runtime) {
+        this(config, runtime, () -> false);
+    }
+
+    /** @param rejoins whether the node is being closed in order to rejoin */
+    MetadataWiring(ServerConfig config, NodeRuntime runtime, BooleanSupplier rejoins) {
+        this.rejoins = rejoins;
         this.config = config;
         this.quorum = config.quorum();
         this.runtime = runtime;
@@ -146,7 +164,12 @@ public final class MetadataWiring {
         LeaderForwarder forward = new LeaderForwarder(node, config.nodeId(), peers);
         leader = forward;
         node.addListener((delta, image) -> configurations.set(image.configs()));
-        listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, permissions.permissions()));
+        listener.ifPresent(bound -> {
+            LocalReplica local = ReplicaWiring.start(config, runtime, node, rejoins, opened);
+            replica = Optional.of(local);
+            replicaProblems = new ReplicaAdmission(config.nodeId(), node, local)::problems;
+            bound.serve(node, brokerConfigs, forward, permissions.permissions(), local);
+        });
         if (quorum.isController()) {
             opened.add("controller registration", registering(node)).register();
             if (config.kafka().getBoolean(FreshetKeys.BROKER_SESSION_REVOCATION_ENABLE)) {
@@ -159,6 +182,20 @@ public final class MetadataWiring {
                 "metadata mirror",
                 () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
         return node;
+    }
+
+    /** Opens no connection until one is needed. */
+    VoterReplicas replicas(QuorumNode node) {
+        return new VoterReplicas(config.nodeId(), node, replica, this::controllers, runtime.clock());
+    }
+
+    /** Returns why a launched controller is not ready. */
+    Supplier<List<String>> watchVoter(QuorumNode node, OpenedParts opened) {
+        QuorumWatch watch = QuorumWatch.start(node, config, runtime, opened);
+        return () -> {
+            List<String> problems = watch.problems();
+            return problems.isEmpty() ? replicaProblems.get() : problems;
+        };
     }
 
     private ControllerListener bindListener(OpenedParts opened) {
@@ -242,7 +279,7 @@ public final class MetadataWiring {
     }
 
     private MetadataNodeConfig settings() {
-        ConfigChangeValidation validation = ConfigChangeValidation.of(config.kafka());
+        ConfigChangeValidation validation = ConfigChangeValidation.of(config.kafka(), configurations::get);
         Map<String, Object> staticConfig = new HashMap<>();
         Set<String> given = config.kafka().originals().keySet(); // topic creation reports which values are defaults
         config.kafka().nonInternalValues().forEach((key, value) -> {
@@ -251,6 +288,10 @@ public final class MetadataWiring {
             }
         });
         staticConfig.put(UndoState.INITIAL_RETENTION_MS, UndoState.NEW_CLUSTER_RETENTION_MS);
+        staticConfig.put(
+                DefaultWal.LAYOUT,
+                new DefaultWal.Layout(
+                        isAlone() ? 1 : Set.copyOf(quorum.bootstrapServers()).size(), quorum.isBroker()));
         return new MetadataNodeConfig(
                 config.metadataDirectory(),
                 config.nodeId(),

@@ -28,6 +28,7 @@ import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.StoreStatus;
 import io.freshet.wal.s3.WalRegistry;
 import io.freshet.wal.s3.WalStores;
+import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -98,17 +99,18 @@ public final class WalWiring {
             return; // the level of a new cluster may not have been replayed yet
         }
         if (settings.runs(WalKeys.EXPRESS)) {
-            requireWalStores(image, "The lane express in " + WalKeys.WAL_LANES);
+            short level = settings.isReplicated() ? FreshetVersion.REPLICATED_WAL : FreshetVersion.WAL_STORES;
+            requireLevel(image, level, "The lane express in " + WalKeys.WAL_LANES);
         }
         if (!settings.urisOf(WalKeys.S3).isEmpty()) {
-            requireWalStores(image, WalKeys.WAL_S3_URI);
+            requireLevel(image, FreshetVersion.WAL_STORES, WalKeys.WAL_S3_URI);
         }
     }
 
     /** The level can be raised only in a running cluster. */
-    private static void requireWalStores(MetadataImage image, String setting) {
+    private static void requireLevel(MetadataImage image, short level, String setting) {
         try {
-            FreshetVersion.require(image, FreshetVersion.WAL_STORES, setting);
+            FreshetVersion.require(image, level, setting);
         } catch (FreshetException e) {
             throw new FreshetException(
                     e.kind(), e.getMessage() + ". Until then, start this broker without that setting", e);
@@ -289,6 +291,10 @@ public final class WalWiring {
                                 runtime.randomness(),
                                 runtime.meters())));
         slotWals.put(lane, opened);
+        if (opened.isExpress()) {
+            Gauge.builder("freshet.wal.replicas.saturated", opened, S3Wal::saturatedStores)
+                    .register(runtime.meters());
+        }
         return opened;
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfigs {
     private final int nodeId;
     private final ConfigDef definition;
-    private final AbstractConfig values;
+    private volatile AbstractConfig values;
     private final Map<String, String> staticConfigs;
     private final Supplier<ConfigurationsImage> image;
     private final TlsReloads tlsReloads;
@@ -54,6 +54,11 @@ public final class BrokerConfigs {
         this.values = values;
         this.image = image;
         this.staticConfigs = unparsed(values);
+    }
+
+    /** Replaces the values with those that include the defaults of the cluster. Called before clients are served. */
+    public void useClusterDefaults(AbstractConfig effective) {
+        values = effective;
     }
 
     static Map<String, String> unparsed(AbstractConfig values) {

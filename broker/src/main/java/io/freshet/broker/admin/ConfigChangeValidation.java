@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -23,6 +24,7 @@ import org.apache.kafka.controller.ConfigurationValidator;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -38,16 +40,16 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
     private final Map<String, String> staticTopicDefaults;
     private final GroupCoordinatorConfig groupConfig;
     private final ShareGroupConfig shareGroupConfig;
-    private final List<String> lanes;
+    private final Supplier<ConfigurationsImage> image;
     private final AbstractConfig node;
 
-    private ConfigChangeValidation(AbstractConfig node) {
+    private ConfigChangeValidation(AbstractConfig node, Supplier<ConfigurationsImage> image) {
         this.node = node;
         this.staticConfigs = Map.copyOf(BrokerConfigs.unparsed(node));
         this.staticTopicDefaults = TopicDefaults.of(List.of(staticConfigs));
         this.groupConfig = new GroupCoordinatorConfig(node);
         this.shareGroupConfig = new ShareGroupConfig(node);
-        this.lanes = List.copyOf(TopicLanes.of(node));
+        this.image = image;
     }
 
     /**
@@ -56,7 +58,12 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
      * @param values the file's configuration, parsed
      */
     public static ConfigChangeValidation of(AbstractConfig values) {
-        return new ConfigChangeValidation(values);
+        return of(values, () -> ConfigurationsImage.EMPTY);
+    }
+
+    /** Also accepts the cluster's default WAL for topics. */
+    public static ConfigChangeValidation of(AbstractConfig values, Supplier<ConfigurationsImage> image) {
+        return new ConfigChangeValidation(values, image);
     }
 
     /** Checks the configurations that a resource would have, whatever it has now. */
@@ -101,7 +108,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
             ConfigResource resource, Map<String, String> newConfigs, Map<String, String> existingConfigs) {
         validateTopicName(resource.name());
         Map<String, String> given = withoutNulls(newConfigs, "topic");
-        TopicLanes.check(given, lanes);
+        TopicLanes.check(given, TopicLanes.of(node, image.get()));
         InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validate(node, resource.name(), given, existingConfigs));
         LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given), staticTopicDefaults, false);
     }

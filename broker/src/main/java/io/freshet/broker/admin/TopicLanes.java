@@ -4,13 +4,16 @@ package io.freshet.broker.admin;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.TopicDefaults;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.metadata.DefaultWal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
@@ -36,9 +39,13 @@ final class TopicLanes {
         return all;
     }
 
-    /** The lanes that a broker with this configuration runs. */
-    static List<String> of(AbstractConfig values) {
-        return values.getList(WalKeys.WAL_LANES);
+    /** The lanes that topics can select under a controller with this configuration. */
+    static List<String> of(AbstractConfig values, ConfigurationsImage image) {
+        return Stream.concat(
+                        values.getList(WalKeys.WAL_LANES).stream(),
+                        DefaultWal.of(image).filter(lane -> !WalKeys.selectsWal(values.originals())).stream())
+                .distinct()
+                .toList();
     }
 
     /** Throws InvalidConfigurationException if {@code configs} name a lane that is not among {@code lanes}. */

@@ -58,7 +58,9 @@ final class ScaledDefaults {
         for (String lane : wal.lanes()) {
             boolean isBlock = lane.equals(WalKeys.BLOCK);
             spare -= isBlock ? wal.blockCapacityBytes() : wal.capacityBytes(lane);
-            if (!isBlock && !all.containsKey(capacityKey(lane))) {
+            // The voters hold the replicated WALs of all brokers, and may be smaller than this one.
+            boolean isReplicated = lane.equals(WalKeys.EXPRESS) && wal.isReplicated();
+            if (!isBlock && !isReplicated && !all.containsKey(capacityKey(lane))) {
                 growing.add(lane);
             }
         }

@@ -334,6 +334,22 @@ public final class ServerConfig {
                 : Path.of(configured);
     }
 
+    /** Where a voter stores its part of the replicated WAL. Kafka's default for {@code log.dirs} is a temporary directory. */
+    public Path replicaDirectory() {
+        boolean hasLogDirectory = values.containsKey("log.dirs") || values.containsKey("log.dir");
+        return (hasLogDirectory ? dataDirectory() : metadataDirectory())
+                .resolve("wal")
+                .resolve("replica-" + nodeId());
+    }
+
+    /** The same node with another default WAL, and the S3 WAL beside it. */
+    public ServerConfig withDefaultLane(String lane) {
+        Map<String, String> all = new HashMap<>(values);
+        all.put(WalKeys.WAL_LANE, lane);
+        all.put(WalKeys.WAL_LANES, lane.equals(WalKeys.S3) ? lane : lane + "," + WalKeys.S3);
+        return new ServerConfig(all, renewable, secondPorts);
+    }
+
     /** The path of another broker's block WAL, if this broker is configured to look for it. */
     public Optional<Path> walPathOf(int brokerId) {
         String configured = kafka.getString(WalKeys.WAL_TAKEOVER_PATH);

@@ -13,6 +13,9 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
@@ -33,8 +36,8 @@ public final class WalKeys {
 
     public static final String WAL_LANE_DOC =
             "The write-ahead log (WAL) to which the topic's records are written before they are acknowledged: block"
-                    + " (a local file or raw device), s3 (the object store; no local disk is required) or express (three"
-                    + " low-latency stores; no local disk is required). A change"
+                    + " (a local file or raw device), s3 (the object store; no local disk is required) or express (the disks of three"
+                    + " voters, or the stores in wal.express.uris). A change"
                     + " takes effect immediately, without interrupting clients.";
 
     public static final String WAL_TAKEOVER_PATH = "wal.takeover.path";
@@ -67,6 +70,12 @@ public final class WalKeys {
 
     private WalKeys() {}
 
+    /** Whether a configuration overrides the cluster's default WAL. */
+    public static boolean selectsWal(Map<String, ?> configured) {
+        return Stream.of(WAL_LANES, WAL_LANE, FreshetKeys.WAL_PATH, WAL_TAKEOVER_PATH, ExpressKeys.URIS)
+                .anyMatch(key -> !Objects.toString(configured.get(key), "").isBlank());
+    }
+
     /** Adds the definitions. */
     static ConfigDef addTo(ConfigDef definition) {
         definition
@@ -78,14 +87,16 @@ public final class WalKeys {
                         HIGH,
                         "The write-ahead logs (WALs) that this broker runs: any of block, s3 and express. A WAL that is not"
                                 + " listed is still opened while it may contain records from an earlier run, but no"
-                                + " topic writes to it.")
+                                + " topic writes to it. A cluster that was created with several nodes has another default; see wal.lane.")
                 .define(
                         WAL_LANE,
                         STRING,
                         BLOCK,
                         ValidString.in(BLOCK, S3, EXPRESS),
                         HIGH,
-                        "The default WAL for topics that do not set the topic configuration wal.lane.");
+                        "The default WAL for topics that do not set the topic configuration wal.lane. In a cluster that was created with three or more voters,"
+                                + " the default is express with wal.lanes=express,s3, and in other clusters of several nodes it is s3. That applies from"
+                                + " release 0.5.0 on, unless wal.lanes, wal.path, wal.takeover.path or wal.express.uris is set.");
         definition.define(
                 WAL_TAKEOVER_PATH,
                 STRING,

@@ -18,6 +18,11 @@ public record WalPacing(Batching batching, Flight flight) {
      * @param capacityBytes of the WAL, which no batch exceeds
      */
     static WalPacing of(KafkaSettings kafka, String lane, List<String> uris, long capacityBytes) {
+        if (lane.equals(WalKeys.EXPRESS)
+                && uris.isEmpty()
+                && kafka.getList(WalKeys.WAL_LANES).contains(lane)) {
+            return new WalPacing(Batching.IMMEDIATE, Flight.IMMEDIATE);
+        }
         boolean isFast = lane.equals(WalKeys.EXPRESS) || isS3Fast(kafka, uris);
         Batching batching = isFast ? Batching.FAST : Batching.DEFAULT;
         Flight flight = isFast ? Flight.FAST : Flight.DEFAULT;

@@ -166,4 +166,9 @@ public record WalSettings(
     public boolean runs(String lane) {
         return lanes.contains(lane);
     }
+
+    /** Whether the broker runs an express WAL on the disks of voters. */
+    public boolean isReplicated() {
+        return runs(WalKeys.EXPRESS) && uris.express().isEmpty();
+    }
 }

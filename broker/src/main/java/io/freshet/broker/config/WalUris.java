@@ -33,8 +33,7 @@ public record WalUris(List<String> s3, List<String> express) {
                 .map(String::strip)
                 .filter(uri -> !uri.isEmpty())
                 .toList();
-        boolean runsExpress = kafka.getList(WalKeys.WAL_LANES).contains(WalKeys.EXPRESS);
-        if ((runsExpress || !express.isEmpty()) && express.size() != WalPlacement.EXPRESS_STORES) {
+        if (!express.isEmpty() && express.size() != WalPlacement.EXPRESS_STORES) {
             throw invalid("The express WAL needs exactly three stores, but " + ExpressKeys.URIS + " lists "
                     + express.size() + ". Set it to three comma-separated URIs, one for each availability zone.");
         }

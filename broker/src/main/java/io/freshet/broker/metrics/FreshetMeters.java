@@ -78,6 +78,8 @@ public final class FreshetMeters {
                         """),
                 MetricGroup.of("Express WAL", """
                         freshet_wal_express_stores_available | | Stores that receive copies of slots: 3 normally, and at least 2 for writes to succeed
+                        freshet_wal_replicas_saturated | | Stores of the replicated WAL whose disks limit its throughput
+                        freshet_wal_replica_disk_bytes | | Disk space that this voter uses for the replicated WAL
                         freshet_wal_express_used | | Bytes in slots that are still needed
                         freshet_wal_express_pending | | Bytes that are not durable yet
                         freshet_wal_express_inflight | | Slots with a PUT in flight

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param version 1 when the WAL is opened, and higher after each change of a mark, so that a late command cannot undo a later one
  * @param stores none if the slots are in the cluster's object store, one for {@code wal.s3.uri}, three for an express WAL. Their URIs
- *     never change
+ *     change only in a replicated WAL
  */
 public record WalPlacement(int version, List<WalStore> stores) {
     /** The number of stores of an express WAL. */
@@ -29,6 +29,11 @@ public record WalPlacement(int version, List<WalStore> stores) {
         return stores.isEmpty();
     }
 
+    /** Whether this is an express WAL on the disks of voters. */
+    public boolean isReplicated() {
+        return !isMain() && stores.get(0).isReplica();
+    }
+
     /** Whether enough of its own stores are marked for the WAL to acknowledge a slot. */
     public boolean isWritable() {
         return stores.stream().filter(WalStore::isMarked).count() >= Math.min(stores.size(), EXPRESS_QUORUM);
@@ -36,8 +41,13 @@ public record WalPlacement(int version, List<WalStore> stores) {
 
     /** The next version, with a new mark for one store. An empty mark withdraws the store. */
     public WalPlacement withMark(int index, String mark) {
+        return with(index, new WalStore(stores.get(index).uri(), mark));
+    }
+
+    /** The next version, with one store replaced. */
+    public WalPlacement with(int index, WalStore store) {
         List<WalStore> changed = new ArrayList<>(stores);
-        changed.set(index, new WalStore(stores.get(index).uri(), mark));
+        changed.set(index, store);
         return new WalPlacement(version + 1, changed);
     }
 }

@@ -40,6 +40,9 @@ final class WalCommands {
     static Decision<Boolean> place(Speculation state, int brokerId, long walEpoch, WalPlacement placement) {
         FreshetVersion.require(state.image(), FreshetVersion.WAL_STORES, "A WAL in a store of its own");
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, WalEpochs.registration(walEpoch));
+        if (placement.isReplicated()) {
+            FreshetVersion.require(state.image(), FreshetVersion.REPLICATED_WAL, "The replicated WAL");
+        }
         int stores = WalEpochs.isExpress(walEpoch) ? WalPlacement.EXPRESS_STORES : 1;
         if (placement.stores().size() != stores || placement.version() < 1) {
             throw invalid(name(brokerId, walEpoch) + " needs " + stores + " stores and a positive version, but has "
@@ -50,7 +53,8 @@ final class WalCommands {
         if (wal == null) {
             return Decision.of(List.of(new OpenWalRecord(brokerId, walEpoch).versioned(), placed.versioned()), true);
         }
-        if (!uris(wal.placement()).equals(uris(placement))) {
+        boolean mayMove = wal.placement().isReplicated() && placement.isReplicated();
+        if (!mayMove && !uris(wal.placement()).equals(uris(placement))) {
             throw invalid(name(brokerId, walEpoch) + " was opened with other stores; re-register to change them");
         }
         if (placement.version() <= wal.placement().version()) {

@@ -286,6 +286,7 @@ public final class Backup implements AutoCloseable {
     private static List<StoreLocation> walStores(MirroredState state) {
         return state.manifests().wals().stream()
                 .flatMap(wal -> wal.placement().stores().stream())
+                .filter(store -> !store.isReplica())
                 .map(store -> StoreLocation.of(store.uri()))
                 .distinct()
                 .toList();

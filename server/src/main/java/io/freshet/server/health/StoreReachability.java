@@ -50,6 +50,10 @@ public final class StoreReachability {
                     WalPlacement.EXPRESS_QUORUM,
                     express.stream().map(WriteProbe::run).toList()));
         }
+        S3Wal replicated = express.isEmpty() ? wal.expressWal() : null;
+        if (replicated != null) {
+            results.add(CompletableFuture.completedFuture(replicated.outage().isEmpty()));
+        }
         return WriteProbe.atLeast(results.size(), results);
     }
 

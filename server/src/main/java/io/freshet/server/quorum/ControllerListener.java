@@ -21,14 +21,17 @@ import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.KafkaServers;
 import io.freshet.protocol.Listener;
+import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.StartGate;
+import io.freshet.wal.replica.Replica;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.EnvelopeRequest;
 import org.apache.kafka.server.common.FinalizedFeatures;
 
 /**
@@ -55,6 +58,7 @@ public final class ControllerListener implements AutoCloseable {
                 .toList();
         KafkaServerConfig defaults = KafkaServerConfig.defaults(listeners);
         KafkaServerConfig settings = defaults.withLimits(defaults.limits()
+                        .withMaxFrameBytes(ReplicaProtocol.MAX_MESSAGE_BYTES)
                         .withRequestMemoryBytes(
                                 Math.min(REQUEST_MEMORY_BYTES, defaults.limits().requestMemoryBytes()))
                         .withIdleMs(config.connectionsMaxIdleMs()))
@@ -81,12 +85,13 @@ public final class ControllerListener implements AutoCloseable {
      *
      * @param configs this node's configuration, including the dynamic values known to {@code node}
      */
-    public void serve(QuorumNode node, BrokerConfigs configs, LeaderForwarder leader, Permissions permissions) {
+    public void serve(
+            QuorumNode node, BrokerConfigs configs, LeaderForwarder leader, Permissions permissions, Replica replica) {
         ApiRouter router = new ApiRouter(permissions, AuthorizationChecks::ofController);
         AuthenticationApis.registerAuthentication(router);
         ControlApis.registerForControllers(router, configs, node, permissions);
         new RaftApis(node).register(router);
-        new EnvelopeApi(new HeartbeatConnections(node)::handle).register(router);
+        envelopes(node, replica).register(router);
         router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, permissions));
         router.register(
                 ApiKeys.API_VERSIONS,
@@ -97,6 +102,20 @@ public final class ControllerListener implements AutoCloseable {
                         SupportedFeatures.ofThisVersion(),
                         () -> features(node)));
         gate.open(router);
+    }
+
+    private EnvelopeApi envelopes(QuorumNode node, Replica replica) {
+        HeartbeatConnections commands = new HeartbeatConnections(node);
+        ReplicaProtocol.Service slots = new ReplicaProtocol.Service(node.clusterId(), config.nodeId(), replica);
+        return new EnvelopeApi((request, data) -> {
+            EnvelopeRequest envelope = (EnvelopeRequest) request.body();
+            if (!EnvelopeProtocol.WAL_REPLICA.matches(envelope)) {
+                return commands.handle(request, data);
+            }
+            // The replica bounds its own queue, so a slow disk takes no memory from Raft and heartbeats.
+            request.releaseRequestMemory();
+            return slots.handle(EnvelopeProtocol.WAL_REPLICA.unwrap(envelope));
+        });
     }
 
     private static FinalizedFeatures features(QuorumNode node) {

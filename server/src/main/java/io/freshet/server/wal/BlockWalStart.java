@@ -46,9 +46,10 @@ public final class BlockWalStart implements AutoCloseable {
     private final NodeRuntime runtime;
     private final WalDevices devices;
     private final Path path;
-    private final boolean runsBlock;
+
     private final @Nullable BackgroundOpen<BlockDevice> early;
     private @Nullable BlockDevice device;
+    private boolean runsBlock;
     private WalSettings fitted;
 
     public BlockWalStart(ServerConfig config, NodeRuntime runtime, WalDevices devices) {
@@ -72,10 +73,13 @@ public final class BlockWalStart implements AutoCloseable {
      * registration.
      *
      * @param metadata has caught up with all earlier registrations
+     * @param settings include the cluster's default WAL
      * @throws FreshetException INVALID, with a remedy, if records may be missing or the WAL is not this broker's. Nothing is written in
      *     that case
      */
-    public WalLanes claim(MetadataNode metadata) {
+    public WalLanes claim(MetadataNode metadata, WalSettings settings) {
+        runsBlock = settings.runs(WalKeys.BLOCK);
+        fitted = settings;
         LastStart last = new LastStart(metadata, config.nodeId());
         Known known = last.blockWal();
         BlockDevice present = early == null ? null : early.take();
@@ -92,12 +96,12 @@ public final class BlockWalStart implements AutoCloseable {
                 && found.mark() != null
                 && !found.mark().isEmpty();
         if (runsBlock || mayHoldRecords) {
-            boolean opensS3 = config.wal()
-                    .opensS3(!metadata.manifests().wals(config.nodeId()).isEmpty());
+            boolean opensS3 =
+                    settings.opensS3(!metadata.manifests().wals(config.nodeId()).isEmpty());
             long blockWalBytes = verdict == BlockWalVerdict.CONTINUE || present == null
                     ? found.ringSizeBytes()
                     : present.sizeBytes();
-            fitted = config.wal().beside(blockWalBytes, config.tailCacheBytes(), opensS3);
+            fitted = settings.beside(blockWalBytes, config.tailCacheBytes(), opensS3);
         }
         if (known.mayHoldRecords() && discarded.contains(known.word())) {
             LOG.warn(
@@ -113,7 +117,7 @@ public final class BlockWalStart implements AutoCloseable {
             close();
             mark = mark == null ? null : mark.emptied();
         }
-        return WalLanes.of(LaneNames.of(LaneNames.of(config.wal()), last.lanes(), mayHoldRecords))
+        return WalLanes.of(LaneNames.of(LaneNames.of(settings), last.lanes(), mayHoldRecords))
                 .with(mark);
     }
 

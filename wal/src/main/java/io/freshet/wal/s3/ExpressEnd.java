@@ -13,6 +13,7 @@ import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a fenced store loses its contents, the owner can get a second copy after all. A third fence prevents that. With only two
  * fences, the end is therefore not written before the owner's lease has expired and both stores have shown their marks again.
+ *
+ * <p>Replicas are fenced by their listing, and {@link ReplicaFences} decides which slot is a possible end. No lease is awaited.
  *
  * <p>One instance makes one attempt. Used by tasks only.
  */
@@ -45,7 +48,9 @@ final class ExpressEnd {
     private final ExpressSlots slots;
     private final LaneRetries retries;
     private final long startedAtNs;
+    private final ReplicaFences replicas;
     private int lostRaces;
+    private boolean isSalvaging;
 
     /** @param writerId the broker that signs the fences */
     record Parts(int writerId, WalStores stores, WalRegistry registry, LaneRetries retries, Clock clock) {}
@@ -55,6 +60,7 @@ final class ExpressEnd {
         this.parts = parts;
         this.wal = wal;
         this.slots = slots;
+        this.replicas = new ReplicaFences(wal, slots);
         this.retries = parts.retries;
         this.startedAtNs = parts.clock.nanoTime();
     }
@@ -62,8 +68,33 @@ final class ExpressEnd {
     /** Completes with the end, when it is in the cluster's object store and every slot below it survives the loss of a store. */
     CompletableFuture<Long> find() {
         ExpressListing listing = slots.list(wal.startSlot());
-        return retries.verified(TRIES, () -> WalNotes.readEnd(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()))
-                .thenCompose(noted -> noted.isPresent()
+        CompletableFuture<OptionalLong> notedEnd =
+                retries.verified(TRIES, () -> WalNotes.readEnd(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()));
+        if (!wal.placement().isReplicated()) {
+            return find(listing, notedEnd);
+        }
+        return retries.repeat(
+                        TRIES, () -> WalNotes.isLossAccepted(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()))
+                .thenCompose(isAccepted -> isAccepted ? salvage() : find(listing, notedEnd));
+    }
+
+    /** Ends a replicated WAL at the first slot that cannot be read. */
+    private CompletableFuture<Long> salvage() {
+        isSalvaging = true;
+        return replicas.whenSurvivorsResponded()
+                .thenCompose(done -> slots.main().list(wal.startSlot()))
+                .thenCompose(done -> new Copying(
+                                WalExtent.find(wal.startSlot(), slots::hasData).endSlot())
+                        .run())
+                .thenCompose(end -> retries.repeat(
+                                TRIES,
+                                () -> WalNotes.overwriteEnd(
+                                        parts.stores.main(), wal.brokerId(), wal.brokerEpoch(), end))
+                        .thenApply(done -> end));
+    }
+
+    private CompletableFuture<Long> find(ExpressListing listing, CompletableFuture<OptionalLong> notedEnd) {
+        return notedEnd.thenCompose(noted -> noted.isPresent()
                         ? CompletableFuture.completedFuture(noted.getAsLong())
                         : possibleEnd(listing).thenCompose(this::propose))
                 .thenCompose(end -> end <= wal.startSlot()
@@ -75,6 +106,9 @@ final class ExpressEnd {
         if (!wal.placement().isWritable()) {
             // Its owner holds no acknowledged slot, and cannot admit a second store now that it is fenced.
             return CompletableFuture.completedFuture(wal.startSlot());
+        }
+        if (wal.placement().isReplicated()) {
+            return listing.whenSettled().thenCompose(listed -> endFrom(wal.startSlot()));
         }
         return listing.hasQuorum()
                 .thenCompose(hasQuorum ->
@@ -123,6 +157,9 @@ final class ExpressEnd {
 
     /** Completes with true if the slot is a possible end, and with false if it has data. */
     private CompletableFuture<Boolean> fence(long slot) {
+        if (wal.placement().isReplicated()) {
+            return replicas.isEnd(slot);
+        }
         return retries.repeat(TRIES, () -> parts.registry.reserveObjectIds(1))
                 .thenCompose(id -> new Fencing()
                         .run(new SlotName(
@@ -225,7 +262,7 @@ final class ExpressEnd {
         }
 
         private void copyNext(CompletableFuture<Void> done) {
-            while (next < end && slots.isRedundant(next)) {
+            while (next < end && !isSalvaging && slots.isRedundant(next)) {
                 next++;
             }
             if (next >= end) {
@@ -234,7 +271,9 @@ final class ExpressEnd {
             }
             long slot = next++;
             slots.fetch(slot)
-                    .thenCompose(copy -> slots.main().put(slot, copy.bytes()))
+                    .thenCompose(copy -> slots.isRedundant(slot)
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : slots.main().put(slot, copy.bytes()))
                     .whenComplete((copied, error) -> {
                         if (error != null && FreshetException.of(error).kind() != ErrorKind.CORRUPT) {
                             next = Long.MAX_VALUE;

@@ -46,7 +46,7 @@ final class LateFences {
     void check(List<WalState> wals, long nowNs) {
         Set<Fence> needed = new LinkedHashSet<>();
         for (WalState wal : wals) {
-            if (wal.isExpress() && wal.isSealed()) {
+            if (wal.isExpress() && wal.isSealed() && !wal.placement().isReplicated()) {
                 SlotKey end = new SlotKey(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot());
                 wal.placement().stores().forEach(store -> needed.add(new Fence(end, store.uri())));
             }

@@ -40,6 +40,13 @@ public final class S3Wal implements WriteAheadLog {
     /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
     public static final int SLOTS_BEFORE_UPLOAD = 256;
 
+    /** Bounds the records that the loss of two voters' disks can take with it. */
+    public static final long REPLICATED_UPLOAD_AGE_MS = 10_000;
+
+    private static final int REPLICATED_SLOTS_BEFORE_UPLOAD = 4096;
+    /** The space that the smallest slot can take on a voter's disk. */
+    private static final int MIN_REPLICATED_SLOT_BYTES = 4096;
+
     private static final long URGENT_UPLOAD_AGE_MS = 1_000;
     private static final long END_NOTE_TIMEOUT_MS = 2_000;
 
@@ -54,8 +61,9 @@ public final class S3Wal implements WriteAheadLog {
     private final WalStores stores;
     private final LaneRetries retries;
     private final boolean isInMainStore;
+    private final boolean isReplicated;
     private final @Nullable StoreWatch watch;
-    private final FenceCheck fenceCheck;
+    private final @Nullable FenceCheck fenceCheck;
 
     private S3Wal(
             S3WalConfig config,
@@ -71,7 +79,9 @@ public final class S3Wal implements WriteAheadLog {
         this.metrics = new S3WalMetrics(services.meters(), WalEpochs.lane(config.brokerEpoch()));
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.isInMainStore = opened.placement().isMain();
-        SlotTargets targets = SlotTargets.of(stores, opened.placement(), tasks, retries);
+        this.isReplicated = opened.placement().isReplicated();
+        SlotTargets targets = SlotTargets.of(
+                new WalKey(config.brokerId(), config.brokerEpoch()), stores, opened.placement(), tasks, retries);
         this.trimmer = new SlotTrimmer(
                 registry, retries, targets, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
         SlotWrite.Context slots = new SlotWrite.Context(
@@ -85,13 +95,15 @@ public final class S3Wal implements WriteAheadLog {
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
         this.lane = new SlotLane(parts, entries, pendingBytes, opened.proof());
         this.watch = isInMainStore ? null : new StoreWatch(parts, stores, opened.placement(), lane);
-        this.fenceCheck = new FenceCheck(
-                new WalKey(config.brokerId(), config.brokerEpoch()),
-                lane,
-                stores.main(),
-                targets.all().get(0).store(),
-                retries,
-                services.clock());
+        this.fenceCheck = isExpress()
+                ? null
+                : new FenceCheck(
+                        new WalKey(config.brokerId(), config.brokerEpoch()),
+                        lane,
+                        stores.main(),
+                        targets.all().get(0).store(),
+                        retries,
+                        services.clock());
         if (watch != null) {
             watch.start();
         }
@@ -114,7 +126,8 @@ public final class S3Wal implements WriteAheadLog {
      * begin at 0. The records of the earlier WALs remain available to {@link SealedWals}, until {@link WalReclaim} frees them. The sealing
      * is retried for as long as it fails with a retriable error. Never blocks.
      *
-     * @param uris the stores of the slots: none for the cluster's object store, one, or three if the epoch is that of an express WAL
+     * @param uris the stores of the slots: one, or three if the epoch is that of an express WAL. None selects the cluster's object store,
+     *     or the disks of voters for an express WAL
      * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if the store or the quorum is unresponsive for
      *     too long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before, or a
      *     store is unsuitable
@@ -127,7 +140,7 @@ public final class S3Wal implements WriteAheadLog {
             SlotFormat format,
             S3WalServices services) {
         boolean isExpress = WalEpochs.isExpress(config.brokerEpoch());
-        if (isExpress ? uris.size() != WalPlacement.EXPRESS_STORES : uris.size() > 1) {
+        if (!uris.isEmpty() && uris.size() != (isExpress ? WalPlacement.EXPRESS_STORES : 1)) {
             throw new IllegalArgumentException("The " + WalEpochs.describe(config.brokerId(), config.brokerEpoch())
                     + " cannot have " + uris.size() + " stores");
         }
@@ -224,8 +237,11 @@ public final class S3Wal implements WriteAheadLog {
     public long maxUploadAgeMs() {
         long slots = endLsn() - startLsn();
         boolean isDegraded = watch != null && watch.isDegraded();
-        boolean isUrgent = (isDegraded && slots > 0) || (!isInMainStore && slots >= SLOTS_BEFORE_UPLOAD);
-        return isUrgent ? URGENT_UPLOAD_AGE_MS : Long.MAX_VALUE;
+        int maxSlots = isReplicated ? REPLICATED_SLOTS_BEFORE_UPLOAD : SLOTS_BEFORE_UPLOAD;
+        if ((isDegraded && slots > 0) || (!isInMainStore && slots >= maxSlots)) {
+            return URGENT_UPLOAD_AGE_MS;
+        }
+        return isReplicated ? REPLICATED_UPLOAD_AGE_MS : Long.MAX_VALUE;
     }
 
     /**
@@ -237,7 +253,7 @@ public final class S3Wal implements WriteAheadLog {
      * @param unfencedAtWallMs the same time on the wall clock
      */
     public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
-        return isExpress() || (watch != null && watch.isDegraded())
+        return fenceCheck == null || (watch != null && watch.isDegraded())
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.completedFuture(new FenceWatch.Proof(unfencedAtNs, unfencedAtWallMs))
                         .thenComposeAsync(fenceCheck::run, tasks)
@@ -247,6 +263,11 @@ public final class S3Wal implements WriteAheadLog {
     /** The three stores of an express WAL; empty for other WALs. */
     public List<StoreStatus> stores() {
         return watch != null && isExpress() ? watch.statuses() : List.of();
+    }
+
+    /** The number of a replicated WAL's stores whose disks limit its throughput. */
+    public int saturatedStores() {
+        return watch == null ? 0 : watch.saturatedStores();
     }
 
     /** The registration that writes this WAL, and the lane: see {@link WalEpochs}. */
@@ -261,7 +282,7 @@ public final class S3Wal implements WriteAheadLog {
 
     @Override
     public long usedBytes() {
-        return trimmer.usedBytes();
+        return Math.max(trimmer.usedBytes(), isReplicated ? (endLsn() - startLsn()) * MIN_REPLICATED_SLOT_BYTES : 0);
     }
 
     /** Payload bytes handed over and neither durable nor failed yet. */

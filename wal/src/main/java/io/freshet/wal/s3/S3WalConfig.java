@@ -93,6 +93,9 @@ public record S3WalConfig(
         /** For stores that respond within a few milliseconds: a slot every 20 ms under steady load. */
         public static final Batching FAST = new Batching(4 << 20, 2, 20, 20, 50, 8);
 
+        /** For the replicated WAL, whose requests cost nothing. */
+        public static final Batching IMMEDIATE = new Batching(1 << 20, 1, 1, 1, 1e6, 8, true);
+
         /** With a budget that is not strict. */
         public Batching(
                 int maxBytes, int minAgeMs, int maxAgeMs, int latencyTargetMs, double putsPerSecond, int putBurst) {
@@ -137,6 +140,9 @@ public record S3WalConfig(
 
         /** For stores that respond within a few milliseconds. */
         public static final Flight FAST = new Flight(16, 64L << 20, 15, 128 << 20, 32, 30_000);
+
+        /** For the replicated WAL. */
+        public static final Flight IMMEDIATE = new Flight(2, 64L << 20, 15, 128 << 20, 64, 2_000);
 
         public Flight {
             require(

@@ -74,7 +74,7 @@ final class SlotCopy {
         if (isBusy()) {
             isBacklog = true;
             target.addBacklog(1, slot.sizeBytes());
-            target.deletions().busy(slot.key());
+            target.deletions().ifPresent(deletions -> deletions.busy(slot.key()));
         }
     }
 
@@ -94,7 +94,7 @@ final class SlotCopy {
         long putAtNs = context.services().clock().nanoTime();
         long retryBytes = failures > 0 ? slot.sizeBytes() : 0;
         target.addRetry(retryBytes);
-        slot.putTo(target.store())
+        slot.putTo(target)
                 .whenComplete((outcome, error) -> context.tasks().execute(() -> {
                     target.addRetry(-retryBytes);
                     onResponse(admission, putAtNs, outcome, error);
@@ -103,11 +103,15 @@ final class SlotCopy {
 
     private void onResponse(int admission, long putAtNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {
         outstanding--;
-        if (error != null) {
+        if (error != null && FreshetException.of(error).kind() == ErrorKind.FENCED) {
+            slot.fenced();
+        } else if (error != null) {
             failed(FreshetException.of(error));
         } else if (outcome == PutOutcome.CREATED) {
             long tookNs = context.services().clock().nanoTime() - putAtNs;
-            target.latency().add(tookNs);
+            if (target.replica() == null) { // neither hedged nor paced
+                target.latency().add(tookNs);
+            }
             context.metrics().putTook(tookNs);
             stored(admission);
         } else if (!isStored() && !isReading && !slot.isAbandoned()) {
@@ -120,6 +124,7 @@ final class SlotCopy {
         target.putEnded(null);
         if (admission == target.admission()) {
             storedUnder = admission;
+            target.confirmed(slot.slot());
             slot.copyStored();
         }
         resume();
@@ -183,7 +188,7 @@ final class SlotCopy {
         if (isBacklog && !isBusy()) {
             isBacklog = false;
             target.addBacklog(-1, -slot.sizeBytes());
-            target.deletions().quiet(slot.key());
+            target.deletions().ifPresent(deletions -> deletions.quiet(slot.key()));
             slot.releaseIfIdle();
         }
     }

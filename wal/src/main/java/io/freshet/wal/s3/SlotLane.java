@@ -107,7 +107,10 @@ final class SlotLane implements SlotWrite.Listener {
             long nowNs = now();
             long delayNs = isClosing || isHurried ? 0 : delayNs(nowNs);
             if (delayNs > 0) {
-                arm(nowNs, delayNs);
+                // A replica responds about as soon as a timer would fire.
+                if (inFlight.isEmpty() || !parts.slots.targets().areReplicas()) {
+                    arm(nowNs, delayNs);
+                }
                 return;
             }
             launch(nowNs);

@@ -7,12 +7,15 @@ import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaSlots;
 import io.freshet.wal.s3.SlotFormat.SlotContent;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +31,7 @@ final class SlotPlace {
     private final WalState wal;
     private final WalStores stores;
     private final @Nullable WalStore expected;
+    private final @Nullable ReplicaSlots replica;
     private final SlotFormat format;
     private final LaneRetries retries;
     private final long fenceBytes;
@@ -35,6 +39,7 @@ final class SlotPlace {
     private final CompletableFuture<Void> verified;
     private final AtomicLong listedPages = new AtomicLong();
     private volatile String problem = "no response yet";
+    private @Nullable CompletableFuture<Replica.Contents> fenced;
     private boolean isLost;
     private boolean isSlow;
 
@@ -46,6 +51,9 @@ final class SlotPlace {
         this.wal = wal;
         this.stores = stores;
         this.expected = expected;
+        this.replica = expected != null && expected.isReplica()
+                ? stores.replicas().slots(wal.brokerId(), wal.brokerEpoch(), expected)
+                : null;
         this.format = format;
         this.retries = retries;
         this.fenceBytes = format.fence(new SlotName(slotKey(0), 0, 0)).sizeBytes();
@@ -67,6 +75,9 @@ final class SlotPlace {
             return CompletableFuture.failedFuture(
                     new FreshetException(ErrorKind.MISSING, "The WAL's owner did not use this store"));
         }
+        if (replica != null) {
+            return CompletableFuture.completedFuture(null); // each request has the mark
+        }
         return retries.verified(TRIES, () -> noting(StoreMarks.verify(store(), store)))
                 .whenComplete((done, error) -> isLost |= error != null && isFinal(FreshetException.of(error)));
     }
@@ -76,7 +87,22 @@ final class SlotPlace {
         return noting(verifyMark());
     }
 
+    /** Fences the whole WAL in a replica, once. */
+    CompletableFuture<Replica.Contents> fenceReplica() {
+        if (fenced == null) {
+            fenced = noting(verified.thenCompose(done -> retries.repeat(1, Objects.requireNonNull(replica)::fence)))
+                    .thenApply(contents -> {
+                        dataSizes.putAll(contents.sizes());
+                        return contents;
+                    });
+        }
+        return fenced;
+    }
+
     CompletableFuture<Void> list(long fromSlot) {
+        if (replica != null) {
+            return fenceReplica().thenAccept(contents -> {});
+        }
         return noting(verified.thenCompose(done -> new SlotListing(store(), retries, this::notePage)
                         .list(wal.brokerId(), wal.brokerEpoch(), fromSlot))
                 .thenAccept(sizes -> sizes.forEach((slot, size) -> {
@@ -121,6 +147,9 @@ final class SlotPlace {
     }
 
     private CompletableFuture<Copy> readOnce(long slot) {
+        if (replica != null) {
+            return replica.read(slot).thenApply(bytes -> verify(slot, bytes));
+        }
         String key = SlotWrite.keyOf(slotKey(slot));
         Long listed = dataSizes.get(slot);
         CompletableFuture<Long> size = listed != null

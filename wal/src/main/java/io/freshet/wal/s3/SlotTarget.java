@@ -3,6 +3,9 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.replica.ReplicaSlots;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One store to which a lane writes its slots, and whether the lane can rely on it. Used by the lane only. */
@@ -11,14 +14,19 @@ final class SlotTarget {
     static final int NOT_ADMITTED = 0;
 
     private static final int MAX_BACKLOG_SLOTS = 16;
+    /** Enough for a voter to catch up after a garbage collection. */
+    private static final int MAX_REPLICA_BACKLOG_SLOTS = 1024;
+
     private static final long MAX_BACKLOG_BYTES = 16L << 20;
 
     /** PUTs that share too little bandwidth time out together, so fewer of them are retried at a time. */
     private static final long MAX_RETRY_BYTES = 8L << 20;
 
-    private final ObjectStore store;
-    private final SlotDeletions deletions;
+    private final @Nullable ObjectStore store;
+    private final @Nullable SlotDeletions deletions;
     private final PutLatency latency = new PutLatency();
+    private @Nullable ReplicaSlots replica;
+    private long confirmedEnd;
     private int admissions;
     private boolean isAdmitted;
     private int backlogSlots;
@@ -26,17 +34,44 @@ final class SlotTarget {
     private long retryBytes;
     private @Nullable FreshetException putFailure;
 
+    /** A replica, which deletes trimmed slots without a request. */
+    SlotTarget(ReplicaSlots replica) {
+        this.replica = replica;
+        this.store = null;
+        this.deletions = null;
+    }
+
     SlotTarget(ObjectStore store, SlotDeletions deletions) {
         this.store = store;
         this.deletions = deletions;
     }
 
     ObjectStore store() {
-        return store;
+        return Objects.requireNonNull(store);
     }
 
-    SlotDeletions deletions() {
-        return deletions;
+    Optional<SlotDeletions> deletions() {
+        return Optional.ofNullable(deletions);
+    }
+
+    /** Null for an object store. */
+    @Nullable
+    ReplicaSlots replica() {
+        return replica;
+    }
+
+    /** Called while the store is not admitted. */
+    void moveTo(ReplicaSlots other) {
+        replica = other;
+    }
+
+    void confirmed(long slot) {
+        confirmedEnd = Math.max(confirmedEnd, slot + 1);
+    }
+
+    /** No copy in this store has counted for a slot from here on. */
+    long confirmedEnd() {
+        return confirmedEnd;
     }
 
     PutLatency latency() {
@@ -70,7 +105,8 @@ final class SlotTarget {
     }
 
     boolean isBacklogged() {
-        return backlogSlots >= MAX_BACKLOG_SLOTS || backlogBytes >= MAX_BACKLOG_BYTES;
+        return backlogSlots >= (replica == null ? MAX_BACKLOG_SLOTS : MAX_REPLICA_BACKLOG_SLOTS)
+                || backlogBytes >= MAX_BACKLOG_BYTES;
     }
 
     /** Accounts for retried puts that are in flight. */

@@ -7,27 +7,36 @@ import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** The stores to which a lane writes: one, or the three of an express WAL. Used by the lane only. */
 record SlotTargets(List<SlotTarget> all) {
     /** Admits the stores that have a mark. */
-    static SlotTargets of(WalStores stores, WalPlacement placement, SerialTasks tasks, LaneRetries retries) {
+    static SlotTargets of(
+            WalKey wal, WalStores stores, WalPlacement placement, SerialTasks tasks, LaneRetries retries) {
+        Function<ObjectStore, SlotTarget> in = store -> new SlotTarget(store, new SlotDeletions(store, tasks, retries));
         List<SlotTarget> all = new ArrayList<>();
         if (placement.isMain()) {
-            all.add(target(stores.main(), true, tasks, retries));
+            all.add(admitIf(true, in.apply(stores.main())));
         }
         for (WalStore store : placement.stores()) {
-            all.add(target(stores.open(store.uri()), store.isMarked(), tasks, retries));
+            SlotTarget target = store.isReplica()
+                    ? new SlotTarget(stores.replicas().slots(wal.brokerId(), wal.brokerEpoch(), store))
+                    : in.apply(stores.open(store.uri()));
+            all.add(admitIf(store.isMarked(), target));
         }
         return new SlotTargets(List.copyOf(all));
     }
 
-    private static SlotTarget target(ObjectStore store, boolean isAdmitted, SerialTasks tasks, LaneRetries retries) {
-        SlotTarget target = new SlotTarget(store, new SlotDeletions(store, tasks, retries));
+    private static SlotTarget admitIf(boolean isAdmitted, SlotTarget target) {
         if (isAdmitted) {
             target.admit();
         }
         return target;
+    }
+
+    boolean areReplicas() {
+        return all.get(0).replica() != null;
     }
 
     /** The number of copies that make a slot durable. */
@@ -49,12 +58,13 @@ record SlotTargets(List<SlotTarget> all) {
     void delete(WalKey wal, long fromSlot, long endSlot) {
         for (SlotTarget target : all) {
             if (target.isAdmitted()) {
-                target.deletions().add(wal.brokerId(), wal.brokerEpoch(), fromSlot, endSlot);
+                target.deletions()
+                        .ifPresent(deletions -> deletions.add(wal.brokerId(), wal.brokerEpoch(), fromSlot, endSlot));
             }
         }
     }
 
     void stopDeleting() {
-        all.forEach(target -> target.deletions().stop());
+        all.forEach(target -> target.deletions().ifPresent(SlotDeletions::stop));
     }
 }

@@ -7,9 +7,9 @@ import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
-import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.wal.WalEntry;
+import io.freshet.wal.replica.ReplicaSlots;
 import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ final class SlotWrite {
 
     private final Context context;
     private final SlotName name;
-    private final String key;
+
     private final boolean isLarge;
     private final List<WalEntry> entries;
     private final long payloadBytes;
@@ -75,7 +75,7 @@ final class SlotWrite {
             Listener listener) {
         this.context = context;
         this.name = name;
-        this.key = keyOf(name.key());
+
         this.isLarge = isLarge;
         this.entries = entries;
         this.openedAtNs = openedAtNs;
@@ -114,7 +114,7 @@ final class SlotWrite {
                     this,
                     new FreshetException(
                             ErrorKind.INTERNAL,
-                            "Failed to encode the entries of slot '" + key + "' (" + cause.getMessage()
+                            "Failed to encode the entries of slot '" + key() + "' (" + cause.getMessage()
                                     + "); report this as a bug, include this log, and restart the broker",
                             cause));
         } else {
@@ -123,9 +123,14 @@ final class SlotWrite {
         }
     }
 
-    CompletableFuture<PutOutcome> putTo(ObjectStore store) {
+    CompletableFuture<PutOutcome> putTo(SlotTarget target) {
+        ReplicaSlots replica = target.replica();
         return CompletableFuture.completedFuture(bytes().body())
-                .thenComposeAsync(body -> store.putIfAbsent(key, body), worker());
+                .thenComposeAsync(
+                        body -> replica == null
+                                ? target.store().putIfAbsent(key(), body)
+                                : replica.put(slot(), body).thenApply(done -> PutOutcome.CREATED),
+                        worker());
     }
 
     /** A store was admitted or revoked, so the slot may need another copy. */
@@ -173,7 +178,7 @@ final class SlotWrite {
                 this,
                 new FreshetException(
                         ErrorKind.FENCED,
-                        "Slot '" + key + "' was written by another process: the "
+                        "Slot '" + key() + "' was written by another process: the "
                                 + WalEpochs.describe(
                                         name.key().brokerId(), name.key().brokerEpoch())
                                 + " has been taken over and acknowledges no further writes; the broker must re-register"));
@@ -224,7 +229,7 @@ final class SlotWrite {
     }
 
     String key() {
-        return key;
+        return keyOf(name.key());
     }
 
     private EncodedSlot bytes() {

@@ -8,6 +8,8 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalStore;
+import io.freshet.wal.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * nothing until a second store is admitted, which the quorum rejects once the owner is fenced. An S3 WAL that has never had a slot
  * withdraws its only store in the same way.
  *
+ * <p>A replica has a new mark after each restart. It is also withdrawn alone, as soon as the slots that it confirmed are trimmed, so that a
+ * takeover does not wait for it and another voter can take its place.
+ *
  * <p>Used by the lane only; {@link #statuses()} and {@link #outage()} may be called by any thread.
  */
 final class StoreWatch {
@@ -40,6 +45,8 @@ final class StoreWatch {
     private static final int OUTAGE_TICKS_BEFORE_WITHDRAWAL = 3;
 
     private static final String EMPTIED = "it has lost its contents, and is used again after the next upload";
+
+    private static final String RESTARTED = "it has restarted, and is used again after the next upload";
 
     private final SlotLane.Parts parts;
     private final WalStores stores;
@@ -55,6 +62,7 @@ final class StoreWatch {
     private volatile List<StoreStatus> statuses = List.of();
     private volatile boolean isAnyEmptied;
     private volatile boolean isUsed;
+    private volatile int saturatedStores;
 
     private static final class Watched {
         private final int index;
@@ -62,6 +70,8 @@ final class StoreWatch {
         private boolean isRequestInFlight;
         private long requestedAtNs;
         private long admitFromSlot;
+        private long confirmedAtTick;
+        private boolean isSaturated;
         private @Nullable String problem;
 
         Watched(int index, SlotTarget target) {
@@ -103,6 +113,11 @@ final class StoreWatch {
         }
         long nowNs = parts.services().clock().nanoTime();
         for (Watched store : watched) {
+            // A request to a replica waits behind the puts.
+            if (placement.isReplicated() && store.target.confirmedEnd() > store.confirmedAtTick) {
+                store.confirmedAtTick = store.target.confirmedEnd();
+                store.requestedAtNs = nowNs;
+            }
             if (!store.isRequestInFlight) {
                 store.isRequestInFlight = true;
                 store.requestedAtNs = nowNs;
@@ -122,14 +137,28 @@ final class StoreWatch {
 
     /** An S3 WAL that is in use keeps its store, because it must resume without the quorum. */
     private boolean blocksFailover() {
+        if (placement.isReplicated()) {
+            return isDegraded();
+        }
         return watched.size() > 1 ? outage().isPresent() : lane.nextSlot() == 0 && availableStores() == 0;
     }
 
     private boolean isWithdrawalDue() {
         return outageTicks >= OUTAGE_TICKS_BEFORE_WITHDRAWAL
                 && !isNoting
-                && lane.endLsn() == parts.trimmer().startLsn()
-                && (placement.isWritable() || notedVersion < placement.version());
+                && (notedVersion < placement.version()
+                        || (placement.isWritable() && watched.stream().anyMatch(this::mayWithdraw)));
+    }
+
+    private boolean mayWithdraw(Watched store) {
+        return problem(store) != null
+                && placement.stores().get(store.index).isMarked()
+                && parts.trimmer().startLsn() >= neededUntil(store);
+    }
+
+    /** The end of the acknowledged slots that may depend on this store. */
+    private long neededUntil(Watched store) {
+        return placement.isReplicated() ? Math.min(lane.endLsn(), store.target.confirmedEnd()) : lane.endLsn();
     }
 
     /** Admitting a store needs the cluster's object store, so a withdrawal during its outage would stop writes until it ends. */
@@ -146,10 +175,9 @@ final class StoreWatch {
 
     private void withdrawUnavailable() {
         for (Watched store : watched) {
-            String problem = problem(store);
-            if (problem != null && placement.stores().get(store.index).isMarked()) {
+            if (mayWithdraw(store)) {
                 store.target.revoke();
-                store.problem = problem;
+                store.problem = problem(store);
                 placement = placement.withMark(store.index, "");
             }
         }
@@ -163,17 +191,38 @@ final class StoreWatch {
     private CompletableFuture<Void> query(Watched store) {
         SerialTasks tasks = parts.slots().tasks();
         if (store.target.isAdmitted()) {
-            return StoreMarks.read(store.target.store()).thenAcceptAsync(mark -> compare(store, mark), tasks);
+            return readMark(store).thenAcceptAsync(mark -> compare(store, mark), tasks);
         }
         if (parts.trimmer().startLsn() < store.admitFromSlot) {
             return CompletableFuture.completedFuture(null);
         }
+        if (placement.isReplicated()) {
+            return new ReplicaChoice(
+                            wal.brokerId(), stores.replicas(), parts.slots().retries())
+                    .replacement(placement, store.index)
+                    .thenCompose(chosen -> admit(store, chosen));
+        }
+        String uri = placement.stores().get(store.index).uri();
         return StoreMarks.claim(
                         store.target.store(),
-                        placement.stores().get(store.index).uri(),
+                        uri,
                         stores.owner(),
                         parts.services().randomness())
-                .thenComposeAsync(mark -> admit(store, mark), tasks);
+                .thenComposeAsync(mark -> admit(store, new WalStore(uri, mark)), tasks);
+    }
+
+    private CompletableFuture<Optional<String>> readMark(Watched store) {
+        if (!placement.isReplicated()) {
+            return StoreMarks.read(store.target.store());
+        }
+        return stores.replicas()
+                .call(placement.stores().get(store.index).nodeId(), Replica::status)
+                .thenApplyAsync(
+                        status -> {
+                            store.isSaturated = status.isSaturated();
+                            return Optional.of(status.mark());
+                        },
+                        parts.slots().tasks());
     }
 
     private void onResponse(Watched store, @Nullable Throwable error) {
@@ -198,26 +247,32 @@ final class StoreWatch {
             return;
         }
         store.target.revoke();
-        store.admitFromSlot = lane.endLsn();
-        store.problem = EMPTIED;
+        store.admitFromSlot = neededUntil(store);
+        store.problem = placement.isReplicated() ? RESTARTED : EMPTIED;
         lane.resumeSlots();
     }
 
     /** One store at a time, so that the placement in the object store is written in the order of its versions. */
-    private CompletableFuture<Void> admit(Watched store, String mark) {
+    private CompletableFuture<Void> admit(Watched store, WalStore chosen) {
         if (isNoting || isStopped()) {
             return CompletableFuture.completedFuture(null);
         }
         for (Watched other : watched) {
-            if (other.index != store.index
-                    && placement.stores().get(other.index).mark().equals(mark)) {
+            WalStore placed = placement.stores().get(other.index);
+            if (other.index != store.index && chosen.isReplica() && placed.uri().equals(chosen.uri())) {
+                return CompletableFuture.completedFuture(null); // chosen for two positions at once
+            }
+            if (other.index != store.index && placed.mark().equals(chosen.mark())) {
                 throw StoreMarks.unusable(
                         store.target.store(),
                         "it is the same store as " + other.target.store().describe());
             }
         }
-        placement = placement.withMark(store.index, mark);
+        placement = placement.with(store.index, chosen);
         return note().thenRun(() -> {
+            if (chosen.isReplica()) {
+                store.target.moveTo(stores.replicas().slots(wal.brokerId(), wal.brokerEpoch(), chosen));
+            }
             store.target.admit();
             store.target.putEnded(null);
             store.problem = null;
@@ -245,6 +300,9 @@ final class StoreWatch {
     private void publish() {
         List<StoreStatus> before = statuses;
         isUsed = lane.nextSlot() > 0;
+        saturatedStores = (int) watched.stream()
+                .filter(store -> store.isSaturated && store.target.isAdmitted())
+                .count();
         isAnyEmptied = watched.stream().anyMatch(store -> !store.target.isAdmitted());
         statuses = watched.stream()
                 .map(store ->
@@ -274,6 +332,10 @@ final class StoreWatch {
 
     List<StoreStatus> statuses() {
         return statuses;
+    }
+
+    int saturatedStores() {
+        return saturatedStores;
     }
 
     int availableStores() {

@@ -59,6 +59,15 @@ public final class WalNotes {
                 ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(List.of("broker " + byBrokerId)));
     }
 
+    /** Lets brokers end a replicated WAL with the slots that they can read. Such a WAL has no other use for the key. */
+    public static CompletableFuture<Void> acceptLoss(ObjectStore main, int brokerId, long walEpoch) {
+        return main.put(ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(List.of("accept-loss")));
+    }
+
+    static CompletableFuture<Boolean> isLossAccepted(ObjectStore main, int brokerId, long walEpoch) {
+        return main.stat(ObjectKeys.walTakeoverKey(brokerId, walEpoch)).thenApply(Optional::isPresent);
+    }
+
     private static List<ByteBuffer> encodeEnd(long endSlot) {
         return TextObjects.encode(List.of(END + endSlot));
     }

@@ -56,11 +56,17 @@ final class WalOpening {
     CompletableFuture<Opened> run(List<String> uris) {
         return CompletableFuture.supplyAsync(() -> registry.wals(config.brokerId()), tasks)
                 .thenCompose(this::sealAll)
-                .thenComposeAsync(done -> new StoreClaims(stores, uris, retries, randomness).run(), tasks)
+                .thenComposeAsync(done -> claim(uris), tasks)
                 .thenCompose(placement -> {
                     Opened opened = new Opened(placement, FenceWatch.Proof.now(clock));
                     return register(placement).thenApply(done -> opened);
                 });
+    }
+
+    private CompletableFuture<WalPlacement> claim(List<String> uris) {
+        return uris.isEmpty() && WalEpochs.isExpress(config.brokerEpoch())
+                ? new ReplicaChoice(config.brokerId(), stores.replicas(), retries).placement()
+                : new StoreClaims(stores, uris, retries, randomness).run();
     }
 
     private CompletableFuture<Void> register(WalPlacement placement) {

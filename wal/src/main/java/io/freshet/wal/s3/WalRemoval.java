@@ -67,7 +67,7 @@ final class WalRemoval {
 
     private void inOwnStores(WalState wal, Function<ObjectStore, CompletableFuture<Void>> deletion) {
         for (WalStore own : wal.placement().stores()) {
-            if (own.isMarked()) {
+            if (own.isMarked() && !own.isReplica()) {
                 retries.verified(TRIES, () -> StoreMarks.verify(stores.open(own.uri()), own))
                         .thenCompose(verified -> deletion.apply(stores.open(own.uri())))
                         .exceptionally(error -> {

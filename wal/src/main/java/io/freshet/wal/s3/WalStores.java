@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.replica.Replicas;
 import java.util.function.Function;
 
 /**
@@ -15,7 +16,16 @@ import java.util.function.Function;
  * @param ownerLeaseMs the maximum time for which a broker acknowledges writes to an express WAL after the quorum has fenced it
  */
 public record WalStores(
-        ObjectStore main, Function<String, ObjectStore> opener, WalStoreOwner owner, long ownerLeaseMs) {
+        ObjectStore main,
+        Function<String, ObjectStore> opener,
+        WalStoreOwner owner,
+        long ownerLeaseMs,
+        Replicas replicas) {
+    /** For a process that reaches no voters. */
+    public WalStores(ObjectStore main, Function<String, ObjectStore> opener, WalStoreOwner owner, long ownerLeaseMs) {
+        this(main, opener, owner, ownerLeaseMs, Replicas.NONE);
+    }
+
     /** For a process that can reach only the cluster's object store. */
     public static WalStores of(ObjectStore main) {
         return new WalStores(main, WalStores::unknown, WalStoreOwner.NONE, 0);

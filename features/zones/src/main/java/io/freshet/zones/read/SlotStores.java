@@ -9,12 +9,16 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.replica.ReplicaSlots;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,12 +46,13 @@ final class SlotStores {
      * @param decoder verifies a copy, without the lock, and throws if it is unusable
      */
     <T> CompletableFuture<T> read(SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder) {
-        Request<T> request = new Request<>(key, sizeBytes, decoder);
-        List<String> uris = parts.wals().apply(key.brokerId()).stream()
+        Map<String, WalStore> stores = new LinkedHashMap<>();
+        parts.wals().apply(key.brokerId()).stream()
                 .filter(wal -> wal.brokerEpoch() == key.brokerEpoch())
                 .flatMap(wal -> wal.placement().stores().stream())
-                .map(WalStore::uri)
-                .toList();
+                .forEach(store -> stores.put(store.uri(), store));
+        Request<T> request = new Request<>(key, sizeBytes, decoder, stores);
+        List<String> uris = List.copyOf(stores.keySet());
         if (uris.size() > 1) {
             return new Race<>(request, uris).start();
         }
@@ -64,9 +69,16 @@ final class SlotStores {
         return get(parts.stores()::main, request);
     }
 
-    private record Request<T>(SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder) {}
+    private record Request<T>(
+            SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder, Map<String, WalStore> stores) {}
 
     private <T> CompletableFuture<T> getFrom(String uri, Request<T> request) {
+        WalStore store = Objects.requireNonNull(request.stores.get(uri));
+        if (store.isReplica()) {
+            ReplicaSlots slots =
+                    parts.stores().replicas().slots(request.key.brokerId(), request.key.brokerEpoch(), store);
+            return slots.read(request.key.slot()).thenApplyAsync(request.decoder, parts.executor());
+        }
         parts.tailBytes().slotRequested(false);
         return get(() -> parts.stores().open(uri), request);
     }

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.quorum;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
+import io.freshet.rpc.ErrorCodes;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
+import io.freshet.wal.replica.Replica;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The requests to a voter's {@link Replica}, in both directions; see wal/design/formats.md. */
+final class ReplicaProtocol {
+    /** More than the largest slot. */
+    static final int MAX_MESSAGE_BYTES = 129 << 20;
+
+    private static final byte STATUS = 0;
+    private static final byte PUT = 1;
+    private static final byte LIST = 2;
+    private static final byte READ = 3;
+    private static final byte NO_ERROR = 0;
+    private static final List<Replica.Standing> STANDINGS =
+            List.of(Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST);
+
+    private ReplicaProtocol() {}
+
+    /** Sends a request, and completes with the response. */
+    interface Connection {
+        CompletableFuture<ByteBuffer> send(List<ByteBuffer> request);
+    }
+
+    /** The replica of another node. Responses keep their order, so reads have their own connection, where they delay no put. */
+    record Client(String clusterId, int nodeId, Connection writes, Connection reads) implements Replica {
+        @Override
+        public CompletableFuture<Status> status() {
+            return call(
+                    writes,
+                    List.of(request(STATUS).written()),
+                    in -> new Status(in.readString(), in.readString(), in.readBoolean()));
+        }
+
+        @Override
+        public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
+            List<ByteBuffer> parts = new ArrayList<>(body.size() + 1);
+            parts.add(request(PUT, wal).writeLong(slot).written());
+            parts.addAll(body);
+            return writes.send(parts).thenAccept(Client::result);
+        }
+
+        @Override
+        public CompletableFuture<Contents> list(Key wal, boolean fences) {
+            return call(
+                    reads,
+                    List.of(request(LIST, wal).writeBoolean(fences).written()),
+                    in -> new Contents(
+                            STANDINGS.get(in.readByte()),
+                            in.readMap(WireReader::readUnsigned, WireReader::readUnsigned)));
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> read(Key wal, long slot) {
+            return call(reads, List.of(request(READ, wal).writeLong(slot).written()), in -> in.readRaw(in.remaining()));
+        }
+
+        private WireWriter request(byte type) {
+            return new WireWriter().writeByte(type).writeString(clusterId).writeInt(nodeId);
+        }
+
+        private WireWriter request(byte type, Key wal) {
+            return request(type)
+                    .writeInt(wal.brokerId())
+                    .writeLong(wal.walEpoch())
+                    .writeString(wal.mark());
+        }
+
+        private static <T> CompletableFuture<T> call(
+                Connection connection, List<ByteBuffer> request, Function<WireReader, T> decoder) {
+            return connection.send(request).thenApply(response -> decoder.apply(result(response)));
+        }
+
+        private static WireReader result(ByteBuffer response) {
+            WireReader in = new WireReader("response of a WAL replica", response);
+            byte error = in.readByte();
+            if (error != NO_ERROR) {
+                throw new FreshetException(ErrorCodes.kindOf(error), in.readString());
+            }
+            return in;
+        }
+    }
+
+    /** Serves the replica of this node. */
+    record Service(String clusterId, int nodeId, Replica replica) {
+        /** Never fails. The request must not change until the response is complete. */
+        CompletableFuture<ByteBuffer> handle(ByteBuffer request) {
+            return RetryLoop.start(() -> dispatch(new WireReader("request to a WAL replica", request)))
+                    .handle((out, error) -> (error == null ? out : failure(FreshetException.of(error))).written());
+        }
+
+        private CompletableFuture<WireWriter> dispatch(WireReader in) {
+            byte type = in.readByte();
+            if (!in.readString().equals(clusterId) || in.readInt() != nodeId) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        "The voter's address leads to node " + nodeId + " of cluster " + clusterId
+                                + "; check the controller listeners");
+            }
+            WireWriter out = new WireWriter().writeByte(NO_ERROR);
+            return switch (type) {
+                case STATUS ->
+                    replica.status()
+                            .thenApply(status -> out.writeString(status.mark())
+                                    .writeString(status.rack())
+                                    .writeBoolean(status.isSaturated()));
+                case PUT ->
+                    replica.put(key(in), in.readLong(), List.of(in.readRaw(in.remaining())))
+                            .thenApply(done -> out);
+                case LIST ->
+                    replica.list(key(in), in.readBoolean())
+                            .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))
+                                    .writeMap(contents.sizes(), WireWriter::writeUnsigned, WireWriter::writeUnsigned));
+                case READ -> replica.read(key(in), in.readLong()).thenApply(bytes -> out.writeRaw(List.of(bytes)));
+                default -> throw in.damaged("has the unknown type " + type);
+            };
+        }
+
+        private static Replica.Key key(WireReader in) {
+            return new Replica.Key(in.readInt(), in.readLong(), in.readString());
+        }
+
+        private static WireWriter failure(FreshetException error) {
+            return new WireWriter()
+                    .writeByte(ErrorCodes.codeOf(error.kind()))
+                    .writeString(String.valueOf(error.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.replica;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.SerialTasks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replica on this node's disk, which the first request opens. Requests run in order on one thread, and the puts that arrive during a
+ * write share the next sync. A disk error fails only requests: puts are then rejected until {@link #status} finds that the disk works.
+ */
+public final class LocalReplica implements Replica {
+    public static final int FILE_BYTES = 16 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
+    private static final int MAX_GROUP_BYTES = 4 << 20;
+    /** What a request counts besides its body, so that their number is bounded too. */
+    private static final int REQUEST_BYTES = 4096;
+
+    private final Parts parts;
+    private final SerialTasks tasks;
+    private final DiskLoad load;
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final List<SlotFile.Slot> group = new ArrayList<>();
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+
+    private long groupBytes;
+    private boolean isClosed;
+    private volatile @Nullable Incarnation incarnation;
+    private volatile @Nullable FreshetException failure;
+    private volatile long diskBytes;
+
+    /**
+     * @param executor may block, and must not reject tasks
+     * @param maxQueuedBytes further requests are rejected while this much waits for the disk
+     * @param fileBytes the size at which a file is full
+     */
+    public record Parts(
+            ReplicaDisk disk,
+            String rack,
+            Executor executor,
+            Clock clock,
+            Randomness randomness,
+            long maxQueuedBytes,
+            int fileBytes) {}
+
+    /** Runs on the replica's thread. */
+    interface Operation<T> {
+        T run(Incarnation open) throws IOException;
+    }
+
+    public LocalReplica(Parts parts) {
+        this.parts = parts;
+        this.tasks = new SerialTasks(parts.executor);
+        this.load = new DiskLoad(parts.clock.nanoTime());
+        tasks.setRound(this::commit);
+    }
+
+    /** Begins the recovery if the disk has been used. Blocks briefly. */
+    public void start() {
+        if (Incarnation.hasUsed(parts.disk)) {
+            status();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Status> status() {
+        return submit(open -> {
+            if (open.hasLostFiles()) {
+                LOG.warn("Files of the WAL replica {} were deleted; reopening it", parts.disk);
+                release();
+            }
+            if (failure != null) {
+                open().append(List.of());
+                failure = null;
+                LOG.info("The WAL replica {} accepts writes again", parts.disk);
+            }
+            return new Status(open().mark(), parts.rack, load.isSaturated(parts.clock.nanoTime()));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
+        int sizeBytes = 0;
+        for (ByteBuffer part : body) {
+            sizeBytes += part.remaining();
+        }
+        SlotFile.Slot added = new SlotFile.Slot(wal, slot, body, sizeBytes);
+        return enqueue(sizeBytes, result -> {
+            FreshetException failed = failure;
+            if (failed != null) {
+                throw failed;
+            }
+            open().requireWritable(wal);
+            group.add(added);
+            waiting.add(result);
+            groupBytes += added.sizeBytes();
+            if (groupBytes >= MAX_GROUP_BYTES) {
+                commit();
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Contents> list(Key wal, boolean fences) {
+        return submit(open -> open.list(wal, fences));
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> read(Key wal, long slot) {
+        return submit(open -> open.read(wal, slot));
+    }
+
+    /** The operation sees the outcome of all earlier puts. */
+    <T> CompletableFuture<T> submit(Operation<T> operation) {
+        return enqueue(0, result -> {
+            commit();
+            Incarnation open = open();
+            result.complete(operation.run(open));
+            diskBytes = (long) open.files().size() * parts.fileBytes;
+        });
+    }
+
+    private interface Request<T> {
+        void run(CompletableFuture<T> result) throws IOException;
+    }
+
+    private <T> CompletableFuture<T> enqueue(long bodyBytes, Request<T> request) {
+        // Puts leave room for the requests of a takeover.
+        if (queuedBytes.get() >= (bodyBytes > 0 ? 1 : 2) * parts.maxQueuedBytes) {
+            return CompletableFuture.failedFuture(new FreshetException(
+                    ErrorKind.THROTTLED, "The disk of the WAL replica " + parts.disk + " is too slow"));
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        queuedBytes.addAndGet(bodyBytes + REQUEST_BYTES);
+        tasks.execute(() -> {
+            queuedBytes.addAndGet(-bodyBytes - REQUEST_BYTES);
+            try {
+                request.run(result);
+            } catch (FreshetException e) {
+                result.completeExceptionally(e);
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                result.completeExceptionally(failed(e));
+            }
+        });
+        return result;
+    }
+
+    private Incarnation open() throws IOException {
+        if (isClosed) {
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "The voter is shutting down");
+        }
+        Incarnation open = incarnation;
+        if (open == null) {
+            open = Incarnation.recover(parts);
+            incarnation = open;
+            LOG.info("Opened the WAL replica {} with mark {}", parts.disk, open.mark());
+        }
+        return open;
+    }
+
+    private void commit() {
+        if (group.isEmpty()) {
+            return;
+        }
+        try {
+            long startNs = parts.clock.nanoTime();
+            open().append(group);
+            load.written(groupBytes, parts.clock.nanoTime() - startNs);
+            waiting.forEach(result -> result.complete(null));
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            FreshetException cause = failed(e);
+            waiting.forEach(result -> result.completeExceptionally(cause));
+        } finally {
+            group.clear();
+            waiting.clear();
+            groupBytes = 0;
+        }
+    }
+
+    private FreshetException failed(Throwable error) {
+        FreshetException cause = new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "The WAL replica " + parts.disk + " has failed (" + error
+                        + "). Free space on its disk or repair it; writes resume automatically",
+                error);
+        if (failure == null) {
+            LOG.warn("{}", cause.getMessage());
+        }
+        failure = cause;
+        return cause;
+    }
+
+    /** The current mark; empty until the replica is open. */
+    public Optional<String> mark() {
+        return Optional.ofNullable(incarnation).map(Incarnation::mark);
+    }
+
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** The approximate size of its files. */
+    public long diskBytes() {
+        return diskBytes;
+    }
+
+    private void release() {
+        Optional.ofNullable(incarnation).ifPresent(Incarnation::close);
+        incarnation = null;
+    }
+
+    /** Closes the files after the requests so far. */
+    public void close() {
+        tasks.execute(() -> {
+            commit();
+            isClosed = true;
+            release();
+        });
+    }
+}

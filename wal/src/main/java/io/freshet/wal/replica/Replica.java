@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.replica;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One voter's store for the slots of all replicated WALs. Thread-safe; never blocks. Futures fail with UNAVAILABLE if the voter or its
+ * disk is, and with MISSING if the node is not a voter.
+ */
+public interface Replica {
+    /** Fails unless the replica accepts writes. */
+    CompletableFuture<Status> status();
+
+    /**
+     * Completes when the slot is synced; {@code body} must not change until then. All puts of a slot have the same bytes. Fails with
+     * FENCED after a fence, and with UNAVAILABLE unless the key has the replica's current mark.
+     */
+    CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body);
+
+    /** @param fences whether to reject all further puts. Only then does the response prove that a slot was not confirmed */
+    CompletableFuture<Contents> list(Key wal, boolean fences);
+
+    /** Fails with MISSING if the replica lacks the slot. The caller verifies the bytes. */
+    CompletableFuture<ByteBuffer> read(Key wal, long slot);
+
+    /**
+     * The slots that one WAL has written under one mark. Marks are random, so the slots of an earlier cluster never match a key.
+     *
+     * @param mark the disk's ID and an incarnation, which changes whenever the replica loses its memory
+     */
+    record Key(int brokerId, long walEpoch, String mark) {}
+
+    /**
+     * @param rack empty if the voter has none
+     * @param isSaturated whether the disk has recently limited the throughput
+     */
+    record Status(String mark, String rack, boolean isSaturated) {}
+
+    /** @param sizes the size of each slot */
+    record Contents(Standing standing, Map<Long, Long> sizes) {}
+
+    /** How reliably a replica knows the slots that it confirmed under a mark. */
+    enum Standing {
+        /** It has been running since, and knows all of them. */
+        CURRENT,
+        /** It has recovered them from the same disk, which may have been rolled back. */
+        RESTARTED,
+        /** Its disk was emptied or is damaged. */
+        LOST
+    }
+}

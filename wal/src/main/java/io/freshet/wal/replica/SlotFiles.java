@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.replica;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files of a replica. A file without needed slots is reused, or deleted after a minute. Used by one thread at a time. */
+final class SlotFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(SlotFiles.class);
+
+    /** The metadata log is usually on the same disk, and a voter stops if it cannot write that. */
+    private static final long RESERVED_BYTES = 256L << 20;
+
+    private static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final LocalReplica.Parts parts;
+    private final String mark;
+    /** In the order in which they were written. */
+    private final Map<SlotFile, Usage> files = new LinkedHashMap<>();
+
+    private @Nullable SlotFile active;
+
+    private static final class Usage {
+        private int neededSlots;
+        private long usedAtNs;
+    }
+
+    SlotFiles(LocalReplica.Parts parts, String mark) {
+        this.parts = parts;
+        this.mark = mark;
+    }
+
+    /** Returns the marks under which slots were damaged. */
+    Set<String> recover(SlotFile.Visitor visitor) throws IOException {
+        Set<String> damaged = new HashSet<>();
+        for (String name : parts.disk().list()) {
+            SlotFile file = SlotFile.open(parts.disk(), name).orElse(null);
+            if (file != null && !add(file).recover(visitor)) {
+                LOG.warn(
+                        "File {} of the WAL replica {} is damaged. The other voters have its records; check the disk",
+                        name,
+                        parts.disk());
+                damaged.add(file.mark());
+            }
+        }
+        return damaged;
+    }
+
+    private SlotFile add(SlotFile file) {
+        files.put(file, new Usage());
+        count(file, 0);
+        return file;
+    }
+
+    /** Changes the number of needed slots in a file. */
+    void count(SlotFile file, int slots) {
+        Usage usage = Objects.requireNonNull(files.get(file));
+        usage.neededSlots += slots;
+        usage.usedAtNs = parts.clock().nanoTime();
+    }
+
+    void append(List<SlotFile.Slot> group, SlotFile.Visitor visitor) throws IOException {
+        SlotFile file = active;
+        active = null;
+        if (file == null || file.endPosition() >= parts.fileBytes()) {
+            file = next();
+        }
+        file.append(group, visitor);
+        active = file;
+    }
+
+    /** Reuses the newest free file, so that surplus files expire. */
+    private SlotFile next() throws IOException {
+        long salt = parts.randomness().nextLong();
+        Optional<SlotFile> free = freeFor(0).reduce((older, newer) -> newer);
+        if (free.isPresent()) {
+            remove(free.get());
+            parts.disk().rename(free.get().name(), SlotFile.name(mark, salt));
+        } else if (parts.disk().freeBytes() < RESERVED_BYTES) {
+            throw new IOException("the disk has less than " + (RESERVED_BYTES >> 20) + " MiB of free space");
+        }
+        return add(new SlotFile(parts.disk(), mark, salt));
+    }
+
+    private Stream<SlotFile> freeFor(long durationNs) {
+        long nowNs = parts.clock().nanoTime();
+        return files.entrySet().stream()
+                .filter(file -> file.getValue().neededSlots == 0 && nowNs - file.getValue().usedAtNs >= durationNs)
+                .map(Map.Entry::getKey);
+    }
+
+    /** Deletes one file at most, because writes wait meanwhile. */
+    void deleteUnused() throws IOException {
+        Optional<SlotFile> unused = freeFor(UNUSED_NS).findFirst();
+        if (unused.isPresent()) {
+            remove(unused.get());
+            parts.disk().delete(unused.get().name());
+        }
+    }
+
+    /** Whether the file that receives the next slots has disappeared, although it still accepts writes. */
+    boolean isActiveDeleted() {
+        return active != null && !parts.disk().exists(active.name());
+    }
+
+    private void remove(SlotFile file) {
+        files.remove(file);
+        active = file.equals(active) ? null : active;
+        try {
+            file.close();
+        } catch (IOException e) {
+            LOG.warn("Failed to close {} in {}: {}", file.name(), parts.disk(), e.toString());
+        }
+    }
+
+    int size() {
+        return files.size();
+    }
+
+    void close() {
+        List.copyOf(files.keySet()).forEach(this::remove);
+    }
+}
