@@ -65,7 +65,9 @@ final class FoundPlacedWal {
                 findings,
                 isComplete,
                 "the " + wal + " may hold acknowledged records that cannot be read: " + wal.describeProblems()
-                        + ". Restore access, or pass a store's new address with --wal-store");
+                        + (wal.placement().isReplicated()
+                                ? ". A rebuild discards any that were not uploaded, whereas bin/freshet storage restore keeps them"
+                                : ". Restore access, or pass a store's new address with --wal-store"));
     }
 
     /** Has no slots yet, except a fence at the noted end, if there is one. The fence reveals the loss of the slots just before it. */

@@ -24,6 +24,9 @@ public interface NodeStorage {
     /** All S3 WALs that are not retired. */
     List<StorageResponses.Wal> wals();
 
+    /** Has the node verify the copies of a replicated WAL. */
+    List<StorageResponses.StoreCopies> copies(StorageResponses.Wal wal);
+
     /** The state of each object: {@code live}, {@code retired} or {@code unknown}. */
     List<String> known(List<Long> ids);
 }

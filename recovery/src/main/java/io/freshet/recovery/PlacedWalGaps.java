@@ -23,6 +23,8 @@ import java.util.function.Predicate;
  * the mirror, which can be older than those in the cluster's object store. Used by one thread.
  */
 final class PlacedWalGaps {
+    static final String UNLESS_ON_VOTERS = " that no surviving voter holds";
+
     private final PlacedWals placed;
     private final ParallelReads reads;
     private final List<SegmentTrailer> recovered = new ArrayList<>();
@@ -124,6 +126,10 @@ final class PlacedWalGaps {
         NavigableMap<Long, SlotCopies> found =
                 wal.readAll(reads, start, false).headMap(end.orElse(Long.MAX_VALUE), false);
         boolean hasNewerMarks = current.version() > wal.version();
+        if (state.placement().isReplicated() && hasNewerMarks) {
+            reportUnreadable(state, wal, start);
+            return;
+        }
         if (end.isEmpty() && hasNewerMarks && current.wasWritable() && !(wal.wasWritable() && wal.hasEnoughStores())) {
             losses.add("the records in the " + wal
                     + ", because the mirror lacks the current marks of its stores. To keep them, first "
@@ -153,6 +159,10 @@ final class PlacedWalGaps {
 
     private void reportUnreadable(WalState state, PlacedWal wal, long hole) {
         String what = "any records in the " + wal + " from slot " + wal.key(hole) + " on";
+        if (state.placement().isReplicated()) {
+            losses.add(what + UNLESS_ON_VOTERS);
+            return;
+        }
         if (wal.hasUnreachableStore()) {
             losses.add(what + ", unless the brokers can reach its stores: " + wal.describeProblems());
             return;

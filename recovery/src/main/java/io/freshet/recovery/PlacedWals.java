@@ -149,7 +149,7 @@ final class PlacedWals implements AutoCloseable {
                 .map(WalStore::uri)
                 .filter(uri -> !usesOtherUris || options.uriOf(uri).equals(uri))
                 .toList();
-        if (options.takesOver() || originals.isEmpty()) {
+        if (options.takesOver() || originals.isEmpty() || placement.isReplicated()) {
             return;
         }
         String home = main.await(WalNotes.readHome(main.writable(), name.brokerId(), name.epoch()))

@@ -11,6 +11,7 @@ import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.metadata.mirror.QuorumRestore;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
+import io.freshet.wal.s3.WalNotes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -226,6 +227,13 @@ public final class Restore {
             }
             List<String> losses = gaps.losses();
             if (isAtRest && !losses.isEmpty() && !options.acceptLoss()) {
+                if (losses.stream().allMatch(loss -> loss.endsWith(PlacedWalGaps.UNLESS_ON_VOTERS))) {
+                    throw invalid(
+                            "The records of the last seconds were only on the disks of the voters. A restore loses:\n  "
+                                    + list(losses)
+                                    + "\nThe directory was not restored. Keep the node ID and the directory wal of each surviving voter, so that the"
+                                    + " brokers recover what it holds, and retry with --accept-loss");
+                }
                 throw invalid("The metadata mirror is older than the records in " + store.describe()
                         + ", probably because it was off or stalled, or a WAL cannot be read:\n  "
                         + list(losses)
@@ -241,6 +249,13 @@ public final class Restore {
                                 + "\nThe directory was not restored. If the mirror was not stalled (alert FreshetMirrorStalled)"
                                 + " and the block WALs are intact, retry with --accept-loss: the brokers recover these records"
                                 + " from their WALs. Otherwise, or if in doubt, keep them with bin/freshet storage fsck --rebuild");
+            }
+            if (isAtRest && options.acceptLoss()) {
+                // Otherwise the brokers would wait for the disks that were lost with the quorum.
+                state.manifests().wals().stream()
+                        .filter(wal -> wal.placement().isReplicated() && !wal.isSealed())
+                        .forEach(wal ->
+                                store.await(WalNotes.acceptLoss(store.writable(), wal.brokerId(), wal.brokerEpoch())));
             }
             report = RestoreReport.of(state, gaps);
         }

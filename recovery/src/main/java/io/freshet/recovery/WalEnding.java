@@ -93,6 +93,9 @@ public final class WalEnding {
         }
         placed.requireOwnStores(name, placement.get(), true);
         PlacedWal wal = placed.of(name, placement.get());
+        if (placement.get().isReplicated()) {
+            return endReplicated(wal, slot.number());
+        }
         if (wal.isExpress()) {
             return endExpress(wal, state.map(StorageResponses.Wal::startSlot).orElse(slot.number()));
         }
@@ -151,6 +154,21 @@ public final class WalEnding {
         return wal.places().stream()
                 .filter(place -> !place.isForeign(wal.clusterId(), wal.main()))
                 .toList();
+    }
+
+    /** Only brokers reach the voters' disks, so they find the end. */
+    private Report endReplicated(PlacedWal wal, long slot) {
+        if (options.acceptsLoss()) {
+            main.await(WalNotes.acceptLoss(main.writable(), wal.brokerId(), wal.epoch()));
+        }
+        return new Report(
+                wal.key(slot),
+                0,
+                options.acceptsLoss(),
+                0,
+                List.of(
+                        "any records of the " + wal
+                                + " from the first slot on that no available voter holds; none if two voters have intact disks"));
     }
 
     private Report endExpress(PlacedWal wal, long fromSlot) {

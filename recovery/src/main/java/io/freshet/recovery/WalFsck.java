@@ -10,7 +10,9 @@ import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -52,7 +54,51 @@ final class WalFsck {
         if (state.stores().isEmpty()) {
             return checkInMainStore(state);
         }
-        return isFreed(state) ? 0 : checkInWalStores(state);
+        if (isFreed(state)) {
+            return 0;
+        }
+        return state.stores().get(0).isReplica() ? checkInReplicas(state) : checkInWalStores(state);
+    }
+
+    /** The stores are read one after another, so only the slots that all of them know as acknowledged are compared. */
+    private long checkInReplicas(StorageResponses.Wal state) {
+        PlacedWal wal = placed.of(nameOf(state), WalPlacement.MAIN);
+        List<StorageResponses.StoreCopies> stores = node.copies(state);
+        Map<Long, Integer> copies = new HashMap<>();
+        stores.forEach(store -> store.slots().forEach(slot -> copies.merge(slot, 1, Integer::sum)));
+        wal.readAll(reads, state.startSlot(), deep).values().stream()
+                .filter(SlotCopies::hasData)
+                .forEach(inMain -> copies.put(inMain.number(), WalPlacement.EXPRESS_QUORUM));
+        long notedEnd = stores.stream()
+                .filter(store -> !store.slots().isEmpty())
+                .mapToLong(StorageResponses.StoreCopies::acknowledgedEndSlot)
+                .min()
+                .orElse(0);
+        long end = isSealed(state) ? state.sealedEndSlot() : Math.max(notedEnd, state.acknowledgedEndSlot());
+        long start = refreshed(state).map(StorageResponses.Wal::startSlot).orElse(end);
+        List<String> problems = stores.stream()
+                .filter(store -> !store.problem().isEmpty())
+                .map(store -> "store " + store.uri() + " does not count: " + store.problem())
+                .toList();
+        if (problems.size() > 1 && !isSealed(state) && new WalPlacement(1, state.stores()).isWritable()) {
+            findings.add(
+                    Kind.MISSING, wal.key(start), "the " + wal + " cannot be verified: " + String.join("; ", problems));
+        } else {
+            problems.forEach(problem -> findings.warn(wal + ": " + problem));
+        }
+        LongStream.range(start, end)
+                .filter(slot -> !copies.containsKey(slot))
+                .forEach(slot -> findings.add(
+                        Kind.MISSING,
+                        wal.key(slot),
+                        "the slot of the " + wal + " has no valid copy on the voters that respond"));
+        warnOfSingleCopies(
+                wal,
+                LongStream.range(start, end)
+                        .filter(slot -> copies.getOrDefault(slot, 0) == 1)
+                        .boxed()
+                        .toList());
+        return copies.size();
     }
 
     /** The seal, or else the owner and the later slots, determine which slots must exist. The others are verified if they do. */
@@ -127,7 +173,12 @@ final class WalFsck {
                     recordedEnd.isPresent(),
                     "the " + wal + " cannot be verified or taken over: " + wal.describeProblems());
             needed.forEach(slot -> checkSlot(wal, slot));
-            checkRedundancy(wal, needed);
+            warnOfSingleCopies(
+                    wal,
+                    needed.stream()
+                            .filter(SlotCopies::isSingle)
+                            .map(SlotCopies::number)
+                            .toList());
             if (recordedEnd.isEmpty()) {
                 slots.tailMap(Math.max(end, now.get().startSlot())).values().stream()
                         .filter(slot -> !slot.hasData())
@@ -181,12 +232,11 @@ final class WalFsck {
         }
     }
 
-    private void checkRedundancy(PlacedWal wal, Collection<SlotCopies> needed) {
-        List<SlotCopies> single = needed.stream().filter(SlotCopies::isSingle).toList();
+    private void warnOfSingleCopies(PlacedWal wal, List<Long> single) {
         if (wal.isExpress() && !single.isEmpty()) {
             findings.warn(wal + ": " + single.size()
                     + " slots have only one readable copy until their records are uploaded; the first is "
-                    + wal.key(single.get(0).number()));
+                    + wal.key(single.get(0)));
         }
     }
 

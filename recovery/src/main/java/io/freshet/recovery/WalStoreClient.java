@@ -3,6 +3,7 @@ package io.freshet.recovery;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalStore;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.wal.s3.StoreMarks;
 import io.freshet.wal.s3.WalStoreOwner;
@@ -26,6 +27,9 @@ final class WalStoreClient implements AutoCloseable {
         String found = "";
         String foundOwner = "";
         try {
+            if (WalStore.isReplica(uri)) {
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "only brokers read the disk of a voter");
+            }
             opened = OpenStore.open(uri, timeout);
             found = opened.await(StoreMarks.read(opened.writable())).orElse("");
             foundOwner = opened.await(StoreMarks.readOwner(opened.writable())).orElse("");

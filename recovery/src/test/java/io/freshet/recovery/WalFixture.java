@@ -249,6 +249,11 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     public void forEachObjectPage(Consumer<List<LiveObject>> visitor) {}
 
     @Override
+    public List<StorageResponses.StoreCopies> copies(StorageResponses.Wal wal) {
+        return List.of();
+    }
+
+    @Override
     public List<String> known(List<Long> ids) {
         return List.of();
     }

@@ -66,6 +66,7 @@ import io.freshet.server.lifecycle.Readiness;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.server.quorum.QuorumReads;
 import io.freshet.server.quorum.QuorumWalRegistry;
+import io.freshet.server.quorum.ReplicaCheck;
 import io.freshet.server.wal.BlockWalReporter;
 import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.LaneNames;
@@ -73,6 +74,7 @@ import io.freshet.server.wal.LaneSettlement;
 import io.freshet.server.wal.WalDevices;
 import io.freshet.server.wal.WalSelection;
 import io.freshet.storage.StreamStorage;
+import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStoreOwner;
@@ -400,7 +402,10 @@ final class BrokerWiring {
                                 node,
                                 new QuorumReads(node),
                                 context.topics().partitions()::log,
-                                wal::acknowledgedEndSlot),
+                                wal::acknowledgedEndSlot,
+                                new ReplicaCheck(
+                                        context.storage().walStores().replicas(),
+                                        new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)))::run),
                         () -> storageOverview(node),
                         thread)
                 .addTo(context.endpoints().http());

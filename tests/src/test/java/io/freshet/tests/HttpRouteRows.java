@@ -78,6 +78,7 @@ final class HttpRouteRows {
             get("/api/storage/objects", permitted(200)),
             get("/api/storage/known", permitted(200)),
             get("/api/storage/wals", permitted(200)),
+            get("/api/storage/wals/copies", permitted(200)),
             get("/api/storage/topics/{topic}", permitted(200)),
             get("/api/tables", authenticated(200)),
             get("/api/tables/{topic}", permitted(404)),

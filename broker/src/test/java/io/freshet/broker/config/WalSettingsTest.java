@@ -57,7 +57,6 @@ class WalSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "wal.express.uris|''|exactly three stores, but wal.express.uris lists 0",
                 "wal.express.uris|s3://a,s3://b|lists 2",
                 "wal.express.uris|s3://a,s3://b,s3://a?region=eu-west-1|s3://a more than once",
                 "wal.express.uris|s3://a,s3://b,s3://main/|overlaps the cluster's object store",

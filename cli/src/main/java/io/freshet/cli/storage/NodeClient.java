@@ -121,6 +121,14 @@ final class NodeClient implements NodeStorage {
     }
 
     @Override
+    public List<StorageResponses.StoreCopies> copies(StorageResponses.Wal wal) {
+        return get(
+                        "/wals/copies?broker=" + wal.brokerId() + "&epoch=" + wal.brokerEpoch(),
+                        StorageResponses.Copies.class)
+                .stores();
+    }
+
+    @Override
     public List<String> known(List<Long> ids) {
         List<String> states = new ArrayList<>(ids.size());
         for (int from = 0; from < ids.size(); from += IDS_PER_REQUEST) {

@@ -76,11 +76,24 @@ class ZoneReadersIT {
 
     @Test
     void consumersReadTailAndHistoryInTheirZoneAndFollowAMove(@TempDir Path directory) throws Exception {
+        readInZones(directory, "s3");
+    }
+
+    @Test
+    @LongRun
+    void zoneReadersReadTheReplicatedWal(@TempDir Path directory) throws Exception {
+        readInZones(directory, "express");
+    }
+
+    /** @param lane that of the topic {@link #S3} */
+    private void readInZones(Path directory, String lane) throws Exception {
         Map<String, String> settings = Map.of(
                 "zone.routing",
                 "strict",
                 "wal.lanes",
-                "block,s3",
+                "block," + lane,
+                "wal.lane",
+                lane,
                 "cache.tail.bytes",
                 Long.toString(128 << 20),
                 "wal.capacity.bytes",
@@ -111,7 +124,7 @@ class ZoneReadersIT {
     private static void createTopics(EmbeddedCluster cluster) throws Exception {
         List<NewTopic> topics = BOTH.stream()
                 .map(partition -> new NewTopic(partition.topic(), Map.of(0, List.of(1)))
-                        .configs(Map.of("wal.lane", partition.topic())))
+                        .configs(partition.equals(BLOCK) ? Map.of("wal.lane", "block") : Map.of()))
                 .toList();
         cluster.admin.createTopics(topics).all().get(30, TimeUnit.SECONDS);
     }

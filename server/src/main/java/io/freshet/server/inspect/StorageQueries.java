@@ -59,7 +59,8 @@ public final class StorageQueries {
             MetadataNode metadata,
             StateSource state,
             Function<TopicPartition, Optional<Partition>> partitions,
-            ToLongFunction<WalState> acknowledgedEndSlot) {}
+            ToLongFunction<WalState> acknowledgedEndSlot,
+            Function<WalState, StorageResponses.Copies> copies) {}
 
     /** @param executor builds the responses; it may block */
     public StorageQueries(Parts parts, Supplier<StorageResponses.Overview> overview, Executor executor) {
@@ -75,6 +76,7 @@ public final class StorageQueries {
         routes.get("/api/storage/objects", DESCRIBE_CLUSTER, query(query -> objects(parts.state, query)));
         routes.get("/api/storage/known", DESCRIBE_CLUSTER, query(query -> known(parts.state, query)));
         routes.get("/api/storage/wals", DESCRIBE_CLUSTER, query(query -> wals(parts, query)));
+        routes.get("/api/storage/wals/copies", DESCRIBE_CLUSTER, query(query -> copies(parts, query)));
         routes.get(
                 "/api/storage/topics/{topic}",
                 DESCRIBE_STORED_TOPIC,
@@ -159,6 +161,16 @@ public final class StorageQueries {
                         isOwnerAlive(now, wal)))
                 .toList();
         return new StorageResponses.Wals(found, found.size() == limit);
+    }
+
+    private static StorageResponses.Copies copies(Parts now, Query query) {
+        long broker = query.number("broker", -1);
+        long epoch = query.number("epoch", -1);
+        return now.metadata.manifests().wals().stream()
+                .filter(wal -> wal.brokerId() == broker && wal.brokerEpoch() == epoch)
+                .findFirst()
+                .map(now.copies)
+                .orElse(new StorageResponses.Copies(List.of()));
     }
 
     private static boolean isOwnerAlive(Parts now, WalState wal) {

@@ -93,4 +93,14 @@ public final class StorageResponses {
             stores = stores == null ? List.of() : stores; // a node of an earlier version omits the field
         }
     }
+
+    /** {@code /api/storage/wals/copies?broker=ID&epoch=EPOCH}: what each store of a replicated WAL holds. */
+    public record Copies(List<StoreCopies> stores) {}
+
+    /**
+     * @param problem why the store does not count; empty if it does
+     * @param slots those with a valid copy
+     * @param acknowledgedEndSlot how far the owner had acknowledged when it wrote the last of them
+     */
+    public record StoreCopies(String uri, String problem, List<Long> slots, long acknowledgedEndSlot) {}
 }

@@ -75,16 +75,22 @@ final class ExpressEnd {
         }
         return retries.repeat(
                         TRIES, () -> WalNotes.isLossAccepted(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()))
-                .thenCompose(isAccepted -> isAccepted ? salvage() : find(listing, notedEnd));
+                .thenCompose(isAccepted -> isAccepted
+                        ? notedEnd.thenCompose(noted -> salvage(noted.orElse(Long.MAX_VALUE)))
+                        : find(listing, notedEnd));
     }
 
     /** Ends a replicated WAL at the first slot that cannot be read. */
-    private CompletableFuture<Long> salvage() {
+    private CompletableFuture<Long> salvage(long maxEnd) {
+        if (maxEnd <= wal.startSlot()) {
+            return CompletableFuture.completedFuture(wal.startSlot());
+        }
         isSalvaging = true;
         return replicas.whenSurvivorsResponded()
                 .thenCompose(done -> slots.main().list(wal.startSlot()))
                 .thenCompose(done -> new Copying(
-                                WalExtent.find(wal.startSlot(), slots::hasData).endSlot())
+                                WalExtent.find(wal.startSlot(), slot -> slot < maxEnd && slots.hasData(slot))
+                                        .endSlot())
                         .run())
                 .thenCompose(end -> retries.repeat(
                                 TRIES,

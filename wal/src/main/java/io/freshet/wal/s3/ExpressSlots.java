@@ -11,8 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,6 +33,8 @@ final class ExpressSlots implements SlotSource {
     private final List<SlotPlace> stores = new ArrayList<>();
     private final SlotPlace main;
     private final List<SlotPlace> places = new ArrayList<>();
+    /** Replicas in the order of their responses, which usually begins with that of this node. */
+    private final Set<SlotPlace> nearestFirst = new LinkedHashSet<>();
 
     ExpressSlots(WalState wal, WalStores walStores, SlotFormat format, LaneRetries retries) {
         this.wal = wal;
@@ -51,6 +55,9 @@ final class ExpressSlots implements SlotSource {
 
     /** A listing may miss slots, so it proves no absence. */
     ExpressListing list(long fromSlot) {
+        if (wal.placement().isReplicated()) {
+            stores.forEach(store -> store.fenceReplica().thenRun(() -> nearestFirst.add(store)));
+        }
         return new ExpressListing(stores, main, retries).start(fromSlot);
     }
 
@@ -124,7 +131,8 @@ final class ExpressSlots implements SlotSource {
 
         Fetch(long slot) {
             this.slot = slot;
-            List<SlotPlace> order = new ArrayList<>(places);
+            List<SlotPlace> order = new ArrayList<>(nearestFirst);
+            places.stream().filter(place -> !nearestFirst.contains(place)).forEach(order::add);
             order.sort(
                     Comparator.comparing((SlotPlace place) -> !place.dataSizes().containsKey(slot))
                             .thenComparing(SlotPlace::isSlow));

@@ -73,13 +73,14 @@ final class SlotStores {
             SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder, Map<String, WalStore> stores) {}
 
     private <T> CompletableFuture<T> getFrom(String uri, Request<T> request) {
+        parts.tailBytes().slotRequested(false);
         WalStore store = Objects.requireNonNull(request.stores.get(uri));
         if (store.isReplica()) {
             ReplicaSlots slots =
                     parts.stores().replicas().slots(request.key.brokerId(), request.key.brokerEpoch(), store);
             return slots.read(request.key.slot()).thenApplyAsync(request.decoder, parts.executor());
         }
-        parts.tailBytes().slotRequested(false);
+
         return get(() -> parts.stores().open(uri), request);
     }
 

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.quorum;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.server.inspect.StorageResponses;
+import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaSlots;
+import io.freshet.wal.replica.Replicas;
+import io.freshet.wal.s3.SlotFormat;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Verifies the copies of a replicated WAL for {@code fsck}, which has no access to the voters' disks. Blocks; thread-safe. */
+public record ReplicaCheck(Replicas replicas, SlotFormat format) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    public StorageResponses.Copies run(WalState wal) {
+        return new StorageResponses.Copies(wal.placement().stores().stream()
+                .filter(WalStore::isReplica)
+                .map(store -> check(wal, store))
+                .toList());
+    }
+
+    private StorageResponses.StoreCopies check(WalState wal, WalStore store) {
+        ReplicaSlots slots = replicas.slots(wal.brokerId(), wal.brokerEpoch(), store);
+        List<Long> valid = new ArrayList<>();
+        long acknowledgedEnd = 0;
+        String problem = "";
+        try {
+            if (!store.isMarked()) {
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "the WAL's owner does not use it");
+            }
+            Replica.Contents contents = Waiting.on("the listing", TIMEOUT, slots.list());
+            problem = contents.standing() == Replica.Standing.LOST ? "its disk was emptied or is damaged" : "";
+            for (long slot : new TreeSet<>(contents.sizes().keySet()).tailSet(wal.startSlot())) {
+                Optional<SlotFormat.SlotContent> content =
+                        read(slots, new SlotFormat.SlotKey(wal.brokerId(), wal.brokerEpoch(), slot));
+                if (content.isPresent()) {
+                    valid.add(slot);
+                    acknowledgedEnd = content.get().acknowledgedSlots();
+                }
+            }
+        } catch (FreshetException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        return new StorageResponses.StoreCopies(store.uri(), problem, valid, acknowledgedEnd);
+    }
+
+    /** Empty if the copy is damaged, or was trimmed meanwhile. */
+    private Optional<SlotFormat.SlotContent> read(ReplicaSlots slots, SlotFormat.SlotKey key) {
+        try {
+            ByteBuffer bytes = Waiting.on("a read", TIMEOUT, slots.read(key.slot()));
+            return Optional.of(format.read(key, bytes, key.slot(), (lsn, stream, epoch, base, end, payload) -> {}));
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.CORRUPT && e.kind() != ErrorKind.MISSING) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}

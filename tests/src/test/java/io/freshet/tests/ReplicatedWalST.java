@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.workload.Workload;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes without WAL settings serve idempotent and transactional clients while machines and disks are lost. */
+@Slow.Cluster
+@Slow.Storage
+@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
+class ReplicatedWalST {
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void theDefaultSurvivesTheLossOfAMachine() throws Exception {
+        try (Cluster cluster = start();
+                Workload workload = start(cluster)) {
+            awaitStores(cluster, 3, cluster.ids());
+            awaitProgress(workload);
+            assertThat(fsck(cluster).errors()).doesNotContain("does not count");
+
+            destroy(cluster, 3);
+
+            awaitProgress(workload);
+            awaitStores(cluster, 2, List.of(1, 2));
+            assertThat(fsck(cluster).errors()).contains("store node://3 does not count");
+            assertThat(workload.verify()).isGreaterThan(50);
+        }
+    }
+
+    @Test
+    @LongRun
+    void aClusterMovesToItAndBackUnderLoad() throws Exception {
+        try (Cluster cluster = start("wal.lane=block");
+                Workload workload = start(cluster)) {
+            roll(cluster, workload, "wal.lanes=express,s3", "wal.lane=express");
+            awaitStores(cluster, 3, cluster.ids());
+
+            roll(cluster, workload, "wal.lanes=s3", "wal.lane=s3");
+
+            assertThat(workload.verify()).isGreaterThan(50);
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.dataDirectory(1).resolve("wal/replica-1"))
+                            .isDirectoryNotContaining("glob:**.slots"));
+        }
+    }
+
+    @Test
+    @LongRun
+    void twoVotersWaitAfterAPowerLossUntilTheOperatorAcceptsThem() throws Exception {
+        try (Cluster cluster = start();
+                Workload workload = start(cluster)) {
+            awaitStores(cluster, 3, cluster.ids());
+            awaitProgress(workload);
+            cluster.ids().forEach(cluster::kill);
+            cluster.start(1);
+            cluster.start(2);
+
+            for (int id : cluster.ids()) {
+                Pattern advice = Pattern.compile("voter 3 is unavailable.* end-wal (wal/" + id + "/\\S+)");
+                String slot = await().atMost(TIMEOUT)
+                        .until(() -> advice.matcher(cluster.log(1) + cluster.log(2)), Matcher::find)
+                        .group(1);
+                storage(
+                                "end-wal",
+                                slot,
+                                "--accept-loss",
+                                "--config",
+                                cluster.propertiesFile(1).toString())
+                        .requireSuccess();
+            }
+
+            awaitProgress(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
+        }
+    }
+
+    @Test
+    @LongRun
+    void aRestoreKeepsWhatTheLastVoterHolds() throws Exception {
+        try (Cluster cluster = start();
+                Workload workload = start(cluster)) {
+            awaitStores(cluster, 3, cluster.ids());
+            awaitProgress(workload);
+            destroy(cluster, 2);
+            awaitProgress(workload); // voter 1 has every slot from here on
+            destroy(cluster, 3);
+            cluster.kill(1);
+            Path old = Files.move(cluster.dataDirectory(1), directory.resolve("old"));
+            Files.move(
+                    old.resolve("wal"),
+                    Files.createDirectory(cluster.dataDirectory(1)).resolve("wal"));
+
+            Command rejected =
+                    storage("restore", "--config", cluster.propertiesFile(1).toString());
+            assertThat(rejected.code()).isEqualTo(1);
+            assertThat(rejected.errors()).contains("no surviving voter holds", "--accept-loss");
+            for (int id : cluster.ids()) {
+                storage(
+                                "restore",
+                                "--accept-loss",
+                                "--config",
+                                cluster.propertiesFile(id).toString())
+                        .requireSuccess();
+            }
+            cluster.ids().forEach(cluster::start);
+            cluster.awaitReady();
+
+            awaitStores(cluster, 3, cluster.ids());
+            awaitProgress(workload);
+            assertThat(workload.verify()).isGreaterThan(50);
+        }
+    }
+
+    private Cluster start(String... walSettings) throws Exception {
+        Cluster cluster = Cluster.of(directory.resolve("cluster"), 3)
+                .settings(Map.of(
+                        "broker.session.timeout.ms", "10000",
+                        "offsets.topic.num.partitions", "3",
+                        "transaction.state.log.num.partitions", "3",
+                        "group.initial.rebalance.delay.ms", "0",
+                        "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000"))
+                .prepare();
+        for (int id : cluster.ids()) {
+            start(cluster, id, walSettings);
+        }
+        cluster.awaitReady();
+        return cluster;
+    }
+
+    private static void start(Cluster cluster, int id, String... walSettings) throws IOException {
+        Path file = cluster.propertiesFile(id);
+        Stream<String> others = Files.readAllLines(file).stream().filter(line -> !line.startsWith("wal."));
+        Files.write(file, Stream.concat(others, Stream.of(walSettings)).toList());
+        cluster.start(id);
+    }
+
+    private Workload start(Cluster cluster) throws Exception {
+        return Workload.mixed(cluster.bootstrap(), "checked", 3)
+                .producers(2, 100)
+                .consumers(1)
+                .transactors(1)
+                .start(directory.resolve("history.jsonl"));
+    }
+
+    private static void roll(Cluster cluster, Workload workload, String... walSettings) throws IOException {
+        for (int id : cluster.ids()) {
+            cluster.stop(id);
+            awaitProgress(workload);
+            start(cluster, id, walSettings);
+            cluster.awaitReady();
+        }
+        awaitProgress(workload);
+    }
+
+    private static void destroy(Cluster cluster, int id) throws IOException {
+        cluster.kill(id);
+        Utils.delete(cluster.dataDirectory(id).toFile());
+    }
+
+    private static Command fsck(Cluster cluster) throws Exception {
+        Command fsck = storage("fsck", "--http", cluster.http(1));
+        fsck.requireSuccess();
+        return fsck;
+    }
+
+    private static Command storage(String... arguments) throws Exception {
+        return Command.run(
+                120,
+                Map.of(),
+                "freshet",
+                Stream.concat(Stream.of("storage"), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    private static void awaitProgress(Workload workload) {
+        long sinceNanos = System.nanoTime();
+        long commits = workload.commits();
+        await().atMost(TIMEOUT)
+                .until(() -> workload.availability().isAllUpSince(sinceNanos) && workload.commits() > commits);
+    }
+
+    private static void awaitStores(Cluster cluster, int stores, List<Integer> brokers) {
+        for (int id : brokers) {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                try (InputStream metrics = URI.create("http://" + cluster.http(id) + "/metrics")
+                        .toURL()
+                        .openStream()) {
+                    assertThat(metrics)
+                            .asString(StandardCharsets.UTF_8)
+                            .contains("freshet_wal_express_stores_available " + stores);
+                }
+            });
+        }
+    }
+}
