@@ -37,7 +37,7 @@ public final class ReplicaTrimmer implements Runnable {
     /** Begins a round unless one is in progress. The next round retries what failed. */
     @Override
     public void run() {
-        if (replica.mark().isPresent() && isRunning.compareAndSet(false, true)) {
+        if ((replica.mark().isPresent() || replica.hasFailed()) && isRunning.compareAndSet(false, true)) {
             replica.submit(open -> {
                         open.files().deleteUnused();
                         return open.firstSlots();

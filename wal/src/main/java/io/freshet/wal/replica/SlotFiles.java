@@ -2,12 +2,14 @@
 package io.freshet.wal.replica;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,6 +30,8 @@ final class SlotFiles {
     private final String mark;
     /** In the order in which they were written. */
     private final Map<SlotFile, Usage> files = new LinkedHashMap<>();
+    /** The names of closed files that have to be deleted. */
+    private final Queue<String> garbage = new ArrayDeque<>();
 
     private @Nullable SlotFile active;
 
@@ -84,13 +88,24 @@ final class SlotFiles {
     private SlotFile next() throws IOException {
         long salt = parts.randomness().nextLong();
         Optional<SlotFile> free = freeFor(0).reduce((older, newer) -> newer);
-        if (free.isPresent()) {
-            remove(free.get());
-            parts.disk().rename(free.get().name(), SlotFile.name(mark, salt));
-        } else if (parts.disk().freeBytes() < RESERVED_BYTES) {
+        if (free.isEmpty() && parts.disk().freeBytes() < RESERVED_BYTES) {
             throw new IOException("the disk has less than " + (RESERVED_BYTES >> 20) + " MiB of free space");
         }
-        return add(new SlotFile(parts.disk(), mark, salt));
+        String name = SlotFile.name(mark, salt);
+        try {
+            if (free.isPresent()) {
+                remove(free.get());
+                parts.disk().rename(free.get().name(), name);
+            }
+            return add(new SlotFile(parts.disk(), mark, salt));
+        } catch (IOException e) {
+            if (parts.disk().exists(name)) {
+                garbage.add(name);
+            } else {
+                free.ifPresent(file -> garbage.add(file.name()));
+            }
+            throw e;
+        }
     }
 
     private Stream<SlotFile> freeFor(long durationNs) {
@@ -101,11 +116,19 @@ final class SlotFiles {
     }
 
     /** Deletes one file at most, because writes wait meanwhile. */
-    void deleteUnused() throws IOException {
-        Optional<SlotFile> unused = freeFor(UNUSED_NS).findFirst();
-        if (unused.isPresent()) {
-            remove(unused.get());
-            parts.disk().delete(unused.get().name());
+    void deleteUnused() {
+        freeFor(UNUSED_NS).findFirst().ifPresent(unused -> {
+            remove(unused);
+            garbage.add(unused.name());
+        });
+        String name = garbage.poll();
+        if (name != null) {
+            try {
+                parts.disk().delete(name);
+            } catch (IOException e) {
+                LOG.debug("Failed to delete {} in {}; will retry", name, parts.disk(), e);
+                garbage.add(name);
+            }
         }
     }
 

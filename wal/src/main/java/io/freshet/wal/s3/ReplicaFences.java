@@ -26,16 +26,25 @@ final class ReplicaFences {
 
     private static final class Fence {
         private final WalStore store;
+        private final SlotPlace place;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private Replica.@Nullable Contents contents;
         private FreshetException failure = new FreshetException(ErrorKind.UNAVAILABLE, "no response");
 
-        Fence(WalStore store) {
+        Fence(WalStore store, SlotPlace place) {
             this.store = store;
+            this.place = place;
         }
 
         boolean lacks(long slot) {
             return contents != null && !contents.sizes().containsKey(slot);
+        }
+
+        /** A replica whose copy has proved to be corrupt or missing is damaged, even if it has not noticed that. */
+        boolean mayHaveLost(long slot) {
+            return lacks(slot)
+                    ? is(Standing.LOST)
+                    : contents != null && !place.dataSizes().containsKey(slot);
         }
 
         boolean is(Standing standing) {
@@ -59,10 +68,11 @@ final class ReplicaFences {
         this.wal = wal;
         this.slots = slots;
         for (int i = 0; i < slots.stores().size(); i++) {
-            Fence fence = new Fence(wal.placement().stores().get(i));
+            Fence fence =
+                    new Fence(wal.placement().stores().get(i), slots.stores().get(i));
             if (fence.store.isReplica() && fence.store.isMarked()) {
                 fences.add(fence);
-                slots.stores().get(i).fenceReplica().whenComplete((contents, error) -> {
+                fence.place.fenceReplica().whenComplete((contents, error) -> {
                     fence.contents = contents;
                     fence.failure = error == null ? fence.failure : FreshetException.of(error);
                     fence.ended.complete(null);
@@ -94,9 +104,9 @@ final class ReplicaFences {
                 .toList();
         // One of these disks may have lost the slot, but then the other one of its pair would have it.
         return inDoubt.size() < WalPlacement.EXPRESS_QUORUM
-                || (inDoubt.stream().allMatch(fence -> fence.lacks(slot))
+                || (inDoubt.stream().allMatch(fence -> fence.lacks(slot) || fence.mayHaveLost(slot))
                         && inDoubt.stream()
-                                        .filter(fence -> fence.is(Standing.LOST))
+                                        .filter(fence -> fence.mayHaveLost(slot))
                                         .count()
                                 <= 1);
     }

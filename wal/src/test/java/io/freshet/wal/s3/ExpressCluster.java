@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
@@ -22,6 +23,8 @@ final class ExpressCluster {
     final SimQuorum quorum = new SimQuorum(runtime, main);
     final List<SimBucket> stores = List.of(new SimBucket(runtime), new SimBucket(runtime), new SimBucket(runtime));
 
+    Replicas replicas = Replicas.NONE;
+
     ExpressCluster() {
         stores.forEach(store -> store.network = UP);
     }
@@ -34,7 +37,8 @@ final class ExpressCluster {
                 main.client(host),
                 uri -> (reached.contains(uri) ? stores.get(URIS.indexOf(uri)) : unreachable).client(host),
                 new WalStoreOwner("cluster", new UUID(1, 1), quorum::states),
-                LEASE_MS);
+                LEASE_MS,
+                replicas);
     }
 
     CompletableFuture<S3Wal> start(List<String> uris) {

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.common.stream.ObjectKeys;
+import io.freshet.wal.replica.ReplicaDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the replicated simulation does not show: the choice of voters, timing, and takeovers after more than one failure. */
+class ReplicatedWalTest {
+    private final ExpressCluster cluster = new ExpressCluster();
+    private final SimRuntime runtime = cluster.runtime;
+    private final SimReplicas voters;
+
+    ReplicatedWalTest(@TempDir Path directory) {
+        voters = new SimReplicas(runtime, directory);
+        cluster.replicas = voters;
+    }
+
+    @AfterEach
+    void close() {
+        voters.voters().forEach(voters::remove);
+    }
+
+    /** One character for each voter: its rack, or '-' for none. */
+    private S3Wal open(String racks) {
+        for (int id = 0; id < racks.length(); id++) {
+            voters.start(id, racks.substring(id, id + 1).replace("-", ""));
+        }
+        return runtime.await(cluster.start(List.of()));
+    }
+
+    /** A store without a mark has a question mark. */
+    private String placement() {
+        return cluster.wal().placement().stores().stream()
+                .map(store -> store.nodeId() + (store.isMarked() ? "" : "?"))
+                .collect(Collectors.joining(" "));
+    }
+
+    private SimEntry append(S3Wal wal, Integer... unreachable) {
+        voters.down.addAll(List.of(unreachable));
+        SimEntry entry = new SimEntry(1, 1, wal.endLsn(), "record");
+        wal.append(entry);
+        runtime.advance(40);
+        voters.down.clear();
+        return entry;
+    }
+
+    /** Slot 0 is on all three voters, and slot 1 on voters 0 and 1. */
+    private S3Wal writeTwoSlots() {
+        S3Wal wal = open("---");
+        assertThat(List.of(append(wal), append(wal, 2))).allMatch(SimEntry::isDurable);
+        cluster.quorum.register();
+        return wal;
+    }
+
+    private long takeOver() {
+        runtime.await(cluster.takeOver(List.of()));
+        return cluster.wal().sealedEndSlot();
+    }
+
+    private void acceptLoss() {
+        runtime.await(WalNotes.acceptLoss(
+                cluster.main.client(runtime.host()),
+                ExpressCluster.BROKER,
+                cluster.wal().brokerEpoch()));
+    }
+
+    private void empty(int id) throws IOException {
+        voters.start(id, "");
+        for (String name : voters.disk(id).list()) {
+            voters.disk(id).delete(name);
+        }
+    }
+
+    private void corrupt(int id, int slot) throws IOException {
+        try (ReplicaDisk.File file = voters.disk(id).open(voters.disk(id).list().get(0))) {
+            file.write(4096L * slot + 100, List.of(ByteBuffer.wrap(new byte[] {-1})));
+        }
+    }
+
+    /** The owner is broker 5. */
+    @ParameterizedTest
+    @CsvSource({
+        "-------, -1, 5 6 0",
+        "aabbc, -1, 0 2 4",
+        "aabbc, 2, 0 3 4",
+        "aabbc, 4, 0 2 4?",
+        "aaaab, -1, 0 4 1",
+        "aab, 2, 0 1 2?",
+        "--, -1, 1 0 -1?"
+    })
+    void prefersItsOwnNodeAndDifferentRacks(String racks, int down, String expected) {
+        voters.down.add(down);
+        open(racks);
+        assertThat(placement()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0 3 4", "4, 0 2 4?"})
+    void aFailedVoterIsReplacedAfterTheTrimUnlessTwoStoresWouldShareARack(int down, String expected) {
+        S3Wal wal = open("aabbc");
+        append(wal);
+        voters.down.add(down);
+        runtime.advance(10_000);
+        assertThat(placement()).isEqualTo("0 2 4");
+        runtime.await(wal.trim(1));
+        runtime.advance(3_000);
+        assertThat(placement()).isEqualTo(expected);
+    }
+
+    @Test
+    void aTakeoverWaitsNeitherForTheLeaseNorForASilentVoter() {
+        S3Wal wal = writeTwoSlots();
+        voters.pause(0);
+        long startMs = runtime.wallMs();
+        assertThat(takeOver()).isEqualTo(2);
+        assertThat(runtime.wallMs() - startMs).isLessThan(ExpressCluster.LEASE_MS / 4);
+        assertThat(cluster.main.keys()).contains(slotKey(1)).doesNotContain(slotKey(0));
+        assertThat(append(wal).isFailed()).isTrue();
+    }
+
+    private String slotKey(long slot) {
+        return ObjectKeys.slotKey(ExpressCluster.BROKER, cluster.wal().brokerEpoch(), slot);
+    }
+
+    @Test
+    void afterARestartOfOneVoterATakeoverWaitsForAnUnavailableOne() {
+        writeTwoSlots();
+        voters.down.add(0);
+        voters.start(1, "");
+        assertThatThrownBy(this::takeOver)
+                .hasMessageContainingAll(
+                        "voter 0 is unavailable (no connection)",
+                        "voter 1 has restarted",
+                        "voter 2 is available",
+                        "end-wal " + slotKey(2) + " --accept-loss");
+        voters.down.clear();
+        assertThat(takeOver()).isEqualTo(2);
+    }
+
+    @Test
+    void acceptingALossLosesNothingWithTwoIntactDisks() {
+        writeTwoSlots();
+        voters.down.add(0);
+        voters.start(1, "");
+        acceptLoss();
+        assertThat(takeOver()).isEqualTo(2);
+    }
+
+    @Test
+    void twoEmptyDisksNeedAnAcceptedLossAndTheThirdVoter() throws IOException {
+        writeTwoSlots();
+        empty(0);
+        empty(1);
+        assertThatThrownBy(this::takeOver)
+                .hasMessageContainingAll("voter 0 has an empty or damaged disk", "--accept-loss");
+        acceptLoss();
+        voters.down.add(2);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start the unavailable voters");
+        voters.down.clear();
+        assertThat(takeOver()).isEqualTo(1);
+    }
+
+    @Test
+    void anAcceptedLossWaitsForTwoUnavailableVotersUntilOneIsRemoved() {
+        writeTwoSlots();
+        voters.down.addAll(List.of(0, 1));
+        acceptLoss();
+        assertThatThrownBy(this::takeOver).hasMessageContaining("remove them from the quorum");
+        voters.remove(0);
+        assertThat(takeOver()).isEqualTo(1);
+    }
+
+    @Test
+    void twoCorruptCopiesNeedAnAcceptedLoss() throws IOException {
+        writeTwoSlots();
+        corrupt(0, 1);
+        corrupt(1, 1);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("--accept-loss");
+        acceptLoss();
+        assertThat(takeOver()).isEqualTo(1);
+    }
+
+    @Test
+    void aCorruptCopyOfAnUnacknowledgedSlotCountsAsOneDamagedDisk() throws IOException {
+        S3Wal wal = writeTwoSlots();
+        voters.start(1, "");
+        voters.start(2, "");
+        assertThat(append(wal).lsn).isNotDone();
+        corrupt(0, 2);
+        assertThat(takeOver()).isEqualTo(2);
+    }
+}
