@@ -29,6 +29,9 @@ final class ReaderContext {
     final TailCache cache;
     final Slots slots;
     private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(30));
+    /** Reading a slot from the voter in this zone costs nothing. */
+    private final boolean hasReplicatedWal;
+
     private long storePausedUntilMs;
 
     ReaderContext(ZoneReader.Parts parts) {
@@ -36,6 +39,8 @@ final class ReaderContext {
         this.steps = new Steps(parts.executor(), parts.scheduler());
         this.cache = new TailCache(parts.cacheBytes(), this::nowMs);
         this.slots = new Slots(parts, steps, cache);
+        this.hasReplicatedWal = parts.wals().apply(parts.brokerId()).stream()
+                .anyMatch(wal -> !wal.isSealed() && wal.placement().isReplicated());
         this.storePausedUntilMs = nowMs();
         failures("leader");
         failures("store");
@@ -50,7 +55,9 @@ final class ReaderContext {
     }
 
     int inlineBytes() {
-        return avoidsStore() ? WatchRequest.ALWAYS_INLINE : parts.isStrict().getAsBoolean() ? 0 : INLINE_BYTES;
+        return avoidsStore()
+                ? WatchRequest.ALWAYS_INLINE
+                : hasReplicatedWal || parts.isStrict().getAsBoolean() ? 0 : INLINE_BYTES;
     }
 
     void storeFailed(Throwable error) {
