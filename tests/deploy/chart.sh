@@ -36,6 +36,13 @@ express=("${least[@]}" --set 'wal.express.uris={s3://a,s3://b,s3://c?region=r}')
 render "${express[@]}" --set wal.lane=express --set wal.s3.uri=s3://wal
 has 'wal.express.uris=s3://a,s3://b,s3://c?region=r\nwal.lane=express\nwal.lanes=s3,express\nwal.s3.uri=s3://wal\n'
 
+# The replicated WAL is stored below log.dirs, on the controllers' persistent volumes.
+render "${least[@]}" --set wal.lane=express
+count 2 'log.dirs=/var/lib/freshet/data\\n.*wal.lane=express\\nwal.lanes=s3,express\\n'
+count 0 'wal.express.uris'
+count 2 'KAFKA_BROKER_RACK'
+render "${express[@]}" --set wal.lane=express,controllers.replicas=1
+
 azure=abfss://data@account.dfs.core.windows.net
 for store in gs://bucket "$azure"; do
   render --set "storage.uri=$store,wal.s3.uri=$store/fast,wal.express.uris={$store/a,$store/b,$store/c}"
@@ -127,7 +134,7 @@ rejects replica "${least[@]}" --set brokers.replica=3
 rejects 'The chart manages listeners' "${least[@]}" --set config.listeners=A://:1
 rejects 'The chart manages wal.express.uris' "${least[@]}" --set 'config.wal\.express\.uris=s3://a'
 rejects 'exactly three stores' "${least[@]}" --set 'wal.express.uris={s3://a,s3://b}'
-rejects 'requires wal.express.uris' "${least[@]}" --set wal.lane=express
+rejects 'at least three controllers' "${least[@]}" --set wal.lane=express,controllers.replicas=1
 rejects 'must all be different' "${express[@]}" --set wal.s3.uri=s3://a
 rejects 'would not be authenticated' "${all[@]}" --set sasl.existingSecret=
 rejects 'would not be encrypted' "${all[@]}" --set tls.existingSecret=

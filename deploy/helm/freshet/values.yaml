@@ -11,13 +11,14 @@ storage:
 
 # The stores of the WALs use the same credentials as storage.uri.
 wal:
-  # s3 or express: the lane of topics that do not set wal.lane.
+  # s3 or express: the lane of topics that do not set wal.lane. Without express.uris, express is the replicated WAL,
+  # which is stored on the volumes of three controllers.
   lane: s3
   s3:
     # A separate store for the S3 WAL. The default is storage.uri.
     uri: ""
   express:
-    # Three single-zone stores, which enable the express lane. For example, s3://wal--euc1-az1--x-s3?region=eu-central-1
+    # Three single-zone stores, which enable the express WAL. For example, s3://wal--euc1-az1--x-s3?region=eu-central-1
     uris: []
 
 image:
@@ -56,11 +57,12 @@ controllers:
   replicas: 3
   # true or accept-loss restores the cluster from the object store after all volumes are lost. Turn it off afterwards.
   restoreFromMirror: false
+  # With the replicated WAL, every record is written to these volumes, so the throughput of one volume limits the cluster.
   persistence:
     size: 8Gi
     # The default is the cluster's default StorageClass.
     storageClass: ""
-  # The heap and the caches are sized from the memory limit.
+  # The heap and the caches are sized from the memory limit. With the replicated WAL, start with 1 CPU and 2Gi, and set no CPU limit.
   resources:
     requests: {cpu: 250m}
     limits: {memory: 1Gi}

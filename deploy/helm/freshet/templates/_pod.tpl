@@ -93,14 +93,14 @@ spec:
           {{- if $isBroker }}
           value: "INTERNAL://{{ $host }}:9091,CLIENT://{{ $host }}:9092
             {{- with $values.external }}{{ if .enabled }},EXTERNAL://$(POD_NAME).{{ .domain }}:{{ if not $hasNodePort }}{{ int .port }}{{ end }}{{ end }}{{ end }}"
+          {{- else }}
+          value: CONTROLLER://{{ $host }}:9093
+          {{- end }}
         - name: KAFKA_BROKER_RACK
           {{- if .pool.zone }}
           value: {{ quote .pool.zone }}
           {{- else }}
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-          {{- end }}
-          {{- else }}
-          value: CONTROLLER://{{ $host }}:9093
           {{- end }}
         {{- with $values.storage.existingSecret }}
         {{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "GOOGLE_APPLICATION_CREDENTIALS" "AZURE_STORAGE_KEY" "AZURE_STORAGE_SAS_TOKEN" }}

@@ -52,7 +52,7 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
       "process.roles" .role
       "log.dirs" "/var/lib/freshet/data"
       "storage.uri" $values.storage.uri
-      "wal.lanes" (ternary "s3" "s3,express" (empty $values.wal.express.uris))
+      "wal.lanes" (ternary "s3" "s3,express" (and (eq $values.wal.lane "s3") (empty $values.wal.express.uris)))
       "wal.lane" $values.wal.lane
       "controller.quorum.bootstrap.servers" (join "," $voters)
       "controller.listener.names" "CONTROLLER"

@@ -7,8 +7,8 @@
 {{- if not (has (len .express.uris) (list 0 3)) }}
 {{- fail "wal.express.uris needs exactly three stores, one in each of three zones." }}
 {{- end }}
-{{- if and (eq .lane "express") (not .express.uris) }}
-{{- fail "wal.lane=express requires wal.express.uris." }}
+{{- if and (eq .lane "express") (not .express.uris) (lt (int $.Values.controllers.replicas) 3) }}
+{{- fail "wal.lane=express requires wal.express.uris, or at least three controllers for the replicated WAL." }}
 {{- end }}
 {{- $stores := compact (concat (list $.Values.storage.uri .s3.uri) .express.uris) }}
 {{- if ne (len $stores) (len (uniq $stores)) }}
