@@ -16,6 +16,7 @@ import io.freshet.broker.undo.UndoReport;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.WebResponse;
 import io.freshet.metadata.MetadataNode;
+import io.freshet.wal.s3.S3WalConfig.Batching;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,9 +52,12 @@ public final class CostFeature implements Feature {
                 context.config().storageUri(),
                 wal.urisOf(WalKeys.S3),
                 wal.uris().express());
+        long uploadIntervalMs = kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS);
         this.express = ExpressEstimate.of(
-                prices, expressLane.batching(), kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS));
-        this.walOptions = WalOption.all(prices, wal.defaultLane(), s3Lane, express);
+                prices, wal.isReplicated() ? Batching.FAST : expressLane.batching(), uploadIntervalMs);
+        WalOption replicated = ReplicatedWalCost.option(
+                prices, wal.isReplicated() && wal.defaultLane().equals(WalKeys.EXPRESS), uploadIntervalMs);
+        this.walOptions = WalOption.all(prices, wal.defaultLane(), s3Lane, express, replicated);
         this.meter = new UsageMeter(
                 new UsageMeter.Sources(
                         context.config().nodeId(),
@@ -63,6 +67,7 @@ public final class CostFeature implements Feature {
                         context.topics().configs(),
                         s3Lane,
                         expressLane,
+                        this::brokerRacks,
                         context.services().clock()),
                 context.services().scheduler());
     }
@@ -74,6 +79,13 @@ public final class CostFeature implements Feature {
                 .add(REQUEST, request -> CompletableFuture.supplyAsync(cost.meter::read, cost.thread));
         context.endpoints().http().get(PATH, Permission.DESCRIBE_CLUSTER, cost::report);
         return cost;
+    }
+
+    private long brokerRacks() {
+        return metadata.image().cluster().brokers().values().stream()
+                .flatMap(broker -> broker.rack().stream())
+                .distinct()
+                .count();
     }
 
     /** Covers the brokers that respond in time, and lists the others. */

@@ -102,7 +102,7 @@ public record CostReport(
      * @param storage its bytes in the store
      * @param requests its share of requests that write, and of what is sent to the store
      * @param oldReads its share of requests that read back what had left memory
-     * @param betweenZones exchanged with producers and consumers in other zones
+     * @param betweenZones exchanged with producers and consumers in other zones, and the copies of the replicated WAL
      * @param unknownZones what clients without a zone would add if all of them were in other zones; not in {@code total}
      */
     public record TopicCost(

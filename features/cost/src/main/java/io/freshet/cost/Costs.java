@@ -54,6 +54,7 @@ public final class Costs {
         private double requests;
         private double oldReads;
         private double otherZonesGb;
+        private double walCopies;
         private double unknownZonesGb;
         private double savedByZstdGb;
         private long retentionMs = -1;
@@ -135,8 +136,12 @@ public final class Costs {
                         + requests.writtenBytes() / GB * store.averageWrittenGb());
         double reading =
                 perMonth * (store.reads((double) requests.reads()) + requests.readBytes() / GB * store.readGb());
+        double copies = perMonth * wal.otherZoneBytes() / GB * prices.betweenZonesGb();
+        StoreRequests billed = requests.plus(new StoreRequests(0, 0, 0, wal.otherZoneBytes(), 0));
         walStores.merge(
-                wal.lane(), new WalStoreCost(wal.lane(), requests, ofAge + writing + reading), WalStoreCost::plus);
+                wal.lane(),
+                new WalStoreCost(wal.lane(), billed, ofAge + writing + reading + copies),
+                WalStoreCost::plus);
         addFloor(wal.lane(), ofAge, wal.slotAgeMs());
         Set<String> names = Set.copyOf(wal.topics());
         List<TopicUsage> writers = use.topics().stream()
@@ -144,9 +149,11 @@ public final class Costs {
                 .toList();
         long bytesIn = writers.stream().mapToLong(TopicUsage::bytesIn).sum();
         for (TopicUsage topic : writers) {
-            topics.computeIfAbsent(topic.topic(), name -> new Sum()).requests += writing * topic.bytesIn() / bytesIn;
+            Sum sum = topics.computeIfAbsent(topic.topic(), name -> new Sum());
+            sum.requests += writing * topic.bytesIn() / bytesIn;
+            sum.walCopies += copies * topic.bytesIn() / bytesIn;
         }
-        maintenance += writers.isEmpty() ? writing : 0;
+        maintenance += writers.isEmpty() ? writing + copies : 0;
         if (use.zones() != null && use.zones().proxiedOut() > 0) {
             zones.addWalReads(reading);
         } else {
@@ -164,8 +171,9 @@ public final class Costs {
         List<TopicCost> all = new ArrayList<>();
         topics.forEach((name, sum) -> all.add(cost(name, sum)));
         all.sort(Comparator.comparingDouble(TopicCost::total).reversed().thenComparing(TopicCost::topic));
-        ZoneReport zoneReport =
-                zones.report(all.stream().mapToDouble(TopicCost::betweenZones).sum());
+        ZoneReport zoneReport = zones.report(topics.values().stream()
+                .mapToDouble(sum -> sum.otherZonesGb * prices.betweenZonesGb())
+                .sum());
         double total = floor
                 + maintenance
                 + undo.perMonth()
@@ -193,7 +201,7 @@ public final class Costs {
 
     private TopicCost cost(String name, Sum sum) {
         double storage = sum.keptGb * prices.storageGbMonth();
-        double betweenZones = sum.otherZonesGb * prices.betweenZonesGb();
+        double betweenZones = sum.otherZonesGb * prices.betweenZonesGb() + sum.walCopies;
         List<Saving> savings = new ArrayList<>();
         if (sum.retentionMs > 0) {
             add(

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Reads the meters of the S3 WAL or of the express WAL.
+ * Reads the meters of the S3 WAL, or of the express or replicated WAL.
  *
- * @param storeCount 0 if the slots are in the cluster's object store
+ * @param storeCount 0 if the slots are in the cluster's object store, or on the voters' disks
  * @param isOwnStore selects the names of the WAL stores whose requests count for this lane
  */
 record LaneMeter(String lane, Batching batching, int storeCount, boolean isSingleZone, Predicate<String> isOwnStore) {
@@ -53,6 +53,6 @@ record LaneMeter(String lane, Batching batching, int storeCount, boolean isSingl
 
     WalUsage use(Counts counts, List<String> topics) {
         long agedWrites = storeCount == 0 ? 0 : counts.puts - fullPuts(counts);
-        return new WalUsage(lane, isSingleZone, counts.requests, agedWrites, batching.maxAgeMs(), topics);
+        return new WalUsage(lane, isSingleZone, counts.requests, agedWrites, batching.maxAgeMs(), topics, 0);
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -44,6 +45,7 @@ public final class UsageMeter implements AutoCloseable {
      * Where the numbers come from.
      *
      * @param configs a topic's configuration by its name
+     * @param brokerRacks the number of different racks in the cluster
      */
     record Sources(
             int brokerId,
@@ -53,6 +55,7 @@ public final class UsageMeter implements AutoCloseable {
             Function<String, LogConfig> configs,
             LaneMeter s3,
             LaneMeter express,
+            LongSupplier brokerRacks,
             Clock clock) {}
 
     private record Base(
@@ -117,19 +120,25 @@ public final class UsageMeter implements AutoCloseable {
                 sources.s3.batching().maxAgeMs(),
                 topics(since),
                 sources.traffic.hasRack() ? zones().minus(since.zones) : null,
-                Stream.of(walUse(sources.s3, s3), walUse(sources.express, express))
-                        .filter(wal -> !wal.requests().equals(StoreRequests.NONE))
+                Stream.of(sources.s3.use(s3, topicsOn(sources.s3)), expressUse(express))
+                        .filter(wal ->
+                                wal.otherZoneBytes() > 0 || !wal.requests().equals(StoreRequests.NONE))
                         .toList());
     }
 
-    private WalUsage walUse(LaneMeter lane, LaneMeter.Counts counts) {
-        return lane.use(
-                counts,
-                sources.partitions.get().stream()
-                        .filter(partition -> partition.stream().lane().equals(lane.lane()))
-                        .map(partition -> partition.id().topic())
-                        .distinct()
-                        .toList());
+    private WalUsage expressUse(LaneMeter.Counts counts) {
+        List<String> topics = topicsOn(sources.express);
+        return sources.express.storeCount() == 0
+                ? ReplicatedWalCost.use(counts.slotBytes(), sources.brokerRacks.getAsLong(), topics)
+                : sources.express.use(counts, topics);
+    }
+
+    private List<String> topicsOn(LaneMeter lane) {
+        return sources.partitions.get().stream()
+                .filter(partition -> partition.stream().lane().equals(lane.lane()))
+                .map(partition -> partition.id().topic())
+                .distinct()
+                .toList();
     }
 
     private List<TopicUsage> topics(Base since) {

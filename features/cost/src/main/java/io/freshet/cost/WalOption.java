@@ -22,7 +22,8 @@ public record WalOption(
     private static final List<Integer> S3_AGES_MS = List.of(25, 50, 100, 250, 500);
 
     /** The S3 WAL from slow to fast, including its configured latency, and then the other WALs. */
-    static List<WalOption> all(CostPrices prices, String defaultLane, LaneMeter s3, ExpressEstimate express) {
+    static List<WalOption> all(
+            CostPrices prices, String defaultLane, LaneMeter s3, ExpressEstimate express, WalOption replicated) {
         TreeSet<Integer> ages = new TreeSet<>(S3_AGES_MS);
         ages.add(s3.batching().maxAgeMs());
         List<WalOption> options = new ArrayList<>();
@@ -32,11 +33,12 @@ public record WalOption(
         options.add(new WalOption(
                 WalKeys.EXPRESS,
                 WalKeys.WAL_LANE + "=" + WalKeys.EXPRESS,
-                defaultLane.equals(WalKeys.EXPRESS),
+                defaultLane.equals(WalKeys.EXPRESS) && !replicated.isCurrent,
                 500 / express.slotsPerSecond(),
                 "express PUT",
                 express.floor(),
                 express.perGb()));
+        options.add(replicated);
         options.add(new WalOption(
                 WalKeys.BLOCK,
                 WalKeys.WAL_LANE + "=" + WalKeys.BLOCK,

@@ -10,6 +10,7 @@ import java.util.List;
  * @param agedWrites the write requests for slots that would not have been needed if every slot had been full
  * @param slotAgeMs the maximum age at which the lane writes a slot that is not full
  * @param topics those that use the lane now
+ * @param otherZoneBytes the copies that a replicated WAL sent to other zones
  */
 public record WalUsage(
         String lane,
@@ -17,4 +18,5 @@ public record WalUsage(
         StoreRequests requests,
         long agedWrites,
         int slotAgeMs,
-        List<String> topics) {}
+        List<String> topics,
+        long otherZoneBytes) {}

@@ -40,10 +40,13 @@ class ExpressCostsTest {
 
     /** One hour, in which the topic on the lane and another topic each received a GB. */
     private CostReport report(LaneMeter lane, @Nullable ZoneUsage zones) {
+        return report(lane.use(lane.read(meters), List.of("on-lane")), zones);
+    }
+
+    private static CostReport report(WalUsage wal, @Nullable ZoneUsage zones) {
         List<TopicUsage> topics = List.of(
                 new TopicUsage("on-lane", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1),
                 new TopicUsage("other", 0, 0, -1, GB, 0, 0, 0, 0, 0, 1));
-        WalUsage wal = lane.use(lane.read(meters), List.of("on-lane"));
         BrokerUsage use = new BrokerUsage(1, 3_600_000, 0, 0, 0, 0, 0, 0, 0, 250, topics, zones, List.of(wal));
         return Costs.of(List.of(use), prices(EXPRESS), List.of(), null, List.of(), CostsTest.NOTHING_KEPT);
     }
@@ -120,5 +123,23 @@ class ExpressCostsTest {
         assertThat(report(LaneMeter.s3(Batching.FAST, List.of("s3://wal--use1-az4--x-s3"), express), null)
                         .total())
                 .isCloseTo(HOURS * 0.00113, CENT);
+    }
+
+    @Test
+    void theReplicatedWalCostsTwoCopiesAcrossZonesBesideWhatRelaysSend() {
+        meters.counter("freshet.zone.bytes", "kind", "relay", "from", "a", "to", "b")
+                .increment((double) GB);
+
+        CostReport report = report(ReplicatedWalCost.use(GB, 3, List.of("on-lane")), ZoneUsage.of(meters, List.of()));
+
+        assertThat(report.topics().get(0).betweenZones()).isCloseTo(HOURS * 0.04, CENT);
+        assertThat(report.total()).isCloseTo(HOURS * (0.04 + 0.02), CENT);
+    }
+
+    @Test
+    void theReplicatedWalIsFreeInOneZone() {
+        assertThat(report(ReplicatedWalCost.use(GB, 1, List.of("on-lane")), null)
+                        .total())
+                .isZero();
     }
 }

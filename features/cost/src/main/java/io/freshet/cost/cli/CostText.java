@@ -99,7 +99,8 @@ final class CostText {
                 money(option.floor()),
                 String.format(Locale.ROOT, "%.4f", option.perGb())));
         lines.add("");
-        lines.add("Produce latency and its price for each broker with a steady load, without the block WAL's disk:");
+        lines.add(
+                "Produce latency and its price for each broker with a steady load, in three zones and without disks:");
         table.takeLines().forEach(line -> lines.add("  " + line));
     }
 

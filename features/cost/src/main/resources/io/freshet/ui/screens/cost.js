@@ -113,7 +113,7 @@ function WalStores({ stores, amount }) {
 
 function WalOptions({ options, amount, currency }) {
   return html`<h2>Produce latency and its price</h2>
-    <p class="quiet">For each broker with a steady load, calculated from prices and settings. The block WAL's disk is not included.</p>
+    <p class="quiet">For each broker with a steady load, calculated from prices and settings. The prices assume three zones, and do not include disks.</p>
     <${Rows} label="Produce latency and its price" rows=${options} columns=${[
       { name: "WAL", cell: (row) => row.lane },
       { name: "Setting", cell: (row) => `${row.setting}${row.isCurrent ? " (current)" : ""}` },

@@ -93,7 +93,7 @@ class CostTextTest {
                         "WAL stores (included above)  a month   writes   reads  written     read",
                         "express                       452.50  540,000  10,800  3.0 GiB  1.0 MiB",
                         "",
-                        "Produce latency and its price for each broker with a steady load, without the block WAL's disk:",
+                        "Produce latency and its price for each broker with a steady load, in three zones and without disks:",
                         "  WAL  setting                               average latency  floor a month  per GiB",
                         "  s3   wal.s3.batch.age.max.ms=50 (current)  25 ms + PUT             262.80   0.0000",
                         "",
