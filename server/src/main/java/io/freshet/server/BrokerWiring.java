@@ -54,6 +54,7 @@ import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.health.FencingHealth;
 import io.freshet.server.health.LeaseHealth;
 import io.freshet.server.health.QuorumWatch;
+import io.freshet.server.health.ReplicaWarning;
 import io.freshet.server.health.StoreReachability;
 import io.freshet.server.inspect.BalanceQueries;
 import io.freshet.server.inspect.StorageQueries;
@@ -209,6 +210,9 @@ final class BrokerWiring {
                 quorum, registration.membership.lease(), context.topics().partitions(), wal);
         PeerHealth peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         FailoverWarning failover = new FailoverWarning(config, quorum.node);
+        ReplicaWarning replicaWarning =
+                new ReplicaWarning(config, quorum.node, context.topics().configs());
+        replicaWarning.logForNewTopics();
         opened.add("features", features)
                 .onServing(new BrokerStatus(
                         bootstrap,
@@ -217,6 +221,7 @@ final class BrokerWiring {
                         network::clients,
                         quorum.wiring::describeQuorum,
                         failover::text,
+                        replicaWarning::all,
                         kafka.check()));
 
         watchForFailures(quorum, registration, wal);

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
  * @param bootstrap where Kafka clients reach this broker
  * @param problems why this broker is not ready, and its warnings
  * @param failoverWarning present if the default WAL of some brokers cannot fail over
+ * @param replicaShortfalls examines every partition, so call it on a background thread
  * @param requests handles a Kafka request like one from the network, with quotas and authorization
  */
 public record BrokerStatus(
@@ -25,8 +26,9 @@ public record BrokerStatus(
         Supplier<List<ConnectedClient>> clients,
         Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum,
         Supplier<Optional<String>> failoverWarning,
+        Supplier<List<ReplicaShortfall>> replicaShortfalls,
         RequestHandler requests) {
     /** What to do about a WAL that cannot fail over. */
     public static final String FAILOVER_ADVICE =
-            "For automatic failover, use the S3 WAL (wal.lanes=s3, wal.lane=s3) or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
+            "For automatic failover, use the replicated WAL (wal.lanes=express,s3 and wal.lane=express, with three or more voters) or the S3 WAL (wal.lanes=s3 and wal.lane=s3), or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
 }

@@ -2,6 +2,7 @@
 package io.freshet.console.health;
 
 import io.freshet.broker.feature.BrokerStatus;
+import io.freshet.broker.feature.ReplicaShortfall;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -27,6 +29,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     private static final int FLAPPING_SESSIONS = 3;
     private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(15);
     private static final long MAX_MIRROR_DELAY_MS = 10_000;
+    private static final int MAX_LISTED_TOPICS = 5;
     private static final String REPLACE_VOTER = "docs/operations/restore.md#lost-node-disk";
 
     /** The brokers that are down, unstable or cannot fail over. A drained broker may be stopped. */
@@ -77,6 +80,29 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
         status.failoverWarning()
                 .get()
                 .ifPresent(text -> problems.add(Problem.note("failover", "", text, BrokerStatus.FAILOVER_ADVICE)));
+        return problems;
+    }
+
+    List<Problem> replicas() {
+        return replicas(status.replicaShortfalls().get());
+    }
+
+    /** Each listed topic is a separate problem, because a user may be allowed to describe only some. Internal topics are last. */
+    static List<Problem> replicas(List<ReplicaShortfall> all) {
+        List<Problem> problems = new ArrayList<>();
+        all.stream()
+                .sorted(Comparator.comparing((ReplicaShortfall found) -> Topic.isInternal(found.topic()))
+                        .thenComparing(ReplicaShortfall::topic))
+                .limit(MAX_LISTED_TOPICS)
+                .forEach(found -> problems.add(Problem.note("replicas", found.topic(), found.what(), found.advice())
+                        .ofTopic()));
+        if (all.size() > MAX_LISTED_TOPICS) {
+            problems.add(Problem.note(
+                    "replicas",
+                    "",
+                    "In total, " + all.size() + " topics ask for more replicas than their WAL provides",
+                    "See docs/get-started/choosing-a-wal.md"));
+        }
         return problems;
     }
 

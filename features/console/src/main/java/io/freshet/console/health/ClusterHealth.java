@@ -120,6 +120,7 @@ public final class ClusterHealth implements AutoCloseable {
         List<CompletableFuture<List<Problem>>> parts = List.of(
                 CompletableFuture.completedFuture(cluster.brokers(led)),
                 CompletableFuture.completedFuture(cluster.tables()),
+                CompletableFuture.completedFuture(cluster.replicas()),
                 ofController(cluster.quorum()),
                 ofController(cluster.mirror()),
                 ofController(cluster.balance(led)),
