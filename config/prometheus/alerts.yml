@@ -10,7 +10,7 @@ groups:
         labels: {severity: critical, check: broker_down}
         annotations:
           summary: "{{ $labels.instance }} is not responding"
-          description: Check the process and /readyz, then restart the node. Partitions on the S3 WAL or the express WAL fail over automatically. Partitions on the block WAL stay offline unless wal.takeover.path is set.
+          description: Check the process and /readyz, then restart the node. Partitions on the replicated, S3 and express WALs fail over automatically. Partitions on the block WAL stay offline unless wal.takeover.path is set.
       - alert: FreshetUnhealthy
         expr: max by (check, subject) (freshet_health_problem) > 0
         for: 10m
@@ -72,15 +72,22 @@ groups:
         for: 2m
         labels: {severity: warning, check: broker}
         annotations:
-          summary: "The express WAL of {{ $labels.instance }} can use only {{ $value }} of its 3 stores"
-          description: Writes need two stores. The console's Storage screen and the server log show the store and the cause. Restore access to it.
+          summary: "The replicated or express WAL of {{ $labels.instance }} can use only {{ $value }} of its 3 stores"
+          description: Writes need two stores. The console's Storage screen and the server log show the store and the cause. Restore access to it. The store node://ID is the disk of that voter.
       - alert: FreshetExpressWalStalled
         expr: freshet_wal_express_stalled > 0
         for: 30s
         labels: {severity: critical, check: broker}
         annotations:
-          summary: "The express WAL of {{ $labels.instance }} cannot acknowledge writes"
-          description: Fewer than two of its stores accept slots. Restore access to them, and writes resume automatically. See docs/operations/wals.md#the-express-wal.
+          summary: "The replicated or express WAL of {{ $labels.instance }} cannot acknowledge writes"
+          description: Fewer than two of its stores accept slots. Restore access to them, and writes resume automatically. See docs/operations/wals.md.
+      - alert: FreshetWalDisksSaturated
+        expr: freshet_wal_replicas_saturated > 1
+        for: 5m
+        labels: {severity: warning, check: wal_disks}
+        annotations:
+          summary: "The voters' disks limit the replicated WAL of {{ $labels.instance }}"
+          description: freshet status lists the busiest topics. Set wal.lane=s3 on them, or give the voters faster disks. More brokers do not help.
       - alert: FreshetWritersHeldBack
         expr: freshet_storage_overloaded > 0
         for: 1m

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.wal.s3.StoreStatus;
 import io.micrometer.core.instrument.Counter;
@@ -33,7 +34,9 @@ record StoreUsage(MeterRegistry meters, List<StoreStatus> expressStores) {
     }
 
     private NodeReports.WalStore walStore(StoreStatus status) {
-        String name = ObjectStores.address(status.uri()).name();
+        String name = WalStore.isReplica(status.uri())
+                ? status.uri()
+                : ObjectStores.address(status.uri()).name();
         Timer puts = meters.find("freshet.wal.store.latency")
                 .tags("store", name, "op", "create")
                 .timer();

@@ -4,6 +4,7 @@ package io.freshet.console;
 import io.freshet.broker.http.HttpPermissions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalState;
 import io.freshet.console.health.QuorumStatus;
 import io.freshet.metadata.Failover;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -35,6 +37,7 @@ record WhatIfEndpoints(ClusterView view, QuorumStatus quorum, int nodeId, long s
      * @param votersLeft the voters that would remain, excluding those that are currently unresponsive
      * @param keepsQuorum whether enough voters remain; no partition moves without a quorum
      * @param hasExpress whether one of the brokers has an express WAL, whose takeover depends on its stores
+     * @param walStoresLeft the minimum number of stores that a replicated WAL of any broker would retain; −1 if there is no such WAL
      */
     record Forecast(
             Set<Integer> lost,
@@ -47,7 +50,8 @@ record WhatIfEndpoints(ClusterView view, QuorumStatus quorum, int nodeId, long s
             int voters,
             int votersLeft,
             boolean keepsQuorum,
-            boolean hasExpress) {}
+            boolean hasExpress,
+            int walStoresLeft) {}
 
     /** Counts are whole; topics that the viewer may not see are not named. */
     CompletableFuture<Forecast> forecast(Map<String, String> parameters, HttpPermissions permissions) {
@@ -64,9 +68,9 @@ record WhatIfEndpoints(ClusterView view, QuorumStatus quorum, int nodeId, long s
                     waitingTopics.add(stay.topic());
                 }
             }
-            int left = (int) voters.stream()
-                    .filter(id -> !lost.contains(id) && !known.late().contains(id))
-                    .count();
+            Predicate<Integer> isLeft =
+                    id -> !lost.contains(id) && !known.late().contains(id);
+            int left = (int) voters.stream().filter(isLeft).count();
             return new Forecast(
                     lost,
                     failover.moves().size() + failover.waiting().size(),
@@ -83,8 +87,22 @@ record WhatIfEndpoints(ClusterView view, QuorumStatus quorum, int nodeId, long s
                     left,
                     left > voters.size() / 2,
                     view.metadata().manifests().wals().stream()
-                            .anyMatch(wal -> wal.isExpress() && !wal.isSealed() && lost.contains(wal.brokerId())));
+                            .anyMatch(wal -> wal.isExpress()
+                                    && !wal.placement().isReplicated()
+                                    && !wal.isSealed()
+                                    && lost.contains(wal.brokerId())),
+                    walStoresLeft(view.metadata().manifests().wals(), isLeft));
         });
+    }
+
+    static int walStoresLeft(List<WalState> wals, Predicate<Integer> isLeft) {
+        return (int) wals.stream()
+                .filter(wal -> wal.placement().isReplicated() && !wal.isSealed())
+                .mapToLong(wal -> wal.placement().stores().stream()
+                        .filter(store -> store.isMarked() && isLeft.test(store.nodeId()))
+                        .count())
+                .min()
+                .orElse(-1);
     }
 
     /** Defaults to this broker if the parameters specify neither brokers nor a rack. */

@@ -2,6 +2,7 @@
 package io.freshet.console.health;
 
 import io.freshet.broker.config.Secrets;
+import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.TopicImage;
 
@@ -29,6 +31,7 @@ final class BrokerChecks {
     private final Supplier<List<String>> complaints;
     private final int id;
     private final MeterChecks meters;
+    private final BusiestTopics busiest;
     private volatile Sample sample = new Sample(Map.of(), Map.of(), 0, Set.of(), 0);
 
     /**
@@ -48,11 +51,13 @@ final class BrokerChecks {
         this.complaints = complaints;
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
+        this.busiest = new BusiestTopics(context.topics().traffic()::all);
     }
 
     /** Must be called regularly, by one thread. */
     void sample() {
         meters.sample(context.services().clock().wallMs());
+        busiest.sample();
         Map<String, Double> requests = new HashMap<>();
         Map<String, Double> failures = new HashMap<>();
         for (Counter counter :
@@ -94,12 +99,23 @@ final class BrokerChecks {
         return context.topics().partitions().log(partition).isPresent();
     }
 
+    private Set<String> topicsOnReplicatedWal() {
+        return context.topics().partitions().open().stream()
+                .filter(partition -> partition.stream().lane().equals(WalKeys.EXPRESS))
+                .map(partition -> partition.id().topic())
+                .collect(Collectors.toSet());
+    }
+
     boolean hasComplaints() {
         return !complaints.get().isEmpty();
     }
 
     CompletableFuture<List<Problem>> problems() {
         List<Problem> problems = new ArrayList<>(meters.problems());
+        if (problems.stream().anyMatch(problem -> problem.check().equals(MeterChecks.WAL_DISKS))) {
+            problems.addAll(busiest.problems(
+                    topicsOnReplicatedWal(), context.config().wal().runs(WalKeys.S3)));
+        }
         complaints
                 .get()
                 .forEach(complaint -> problems.add(Problem.bad(

@@ -16,6 +16,7 @@ const MOVES = [
 function Forecast({ forecast }) {
   const lost = forecast.lost.length === 1 ? `broker ${forecast.lost[0]}` : `brokers ${forecast.lost.join(", ")}`;
   const moves = forecast.moves.filter((move) => !move.topic.startsWith("__"));
+  const stopsWal = forecast.walStoresLeft === 0 || forecast.walStoresLeft === 1;
   const taken = Object.entries(forecast.taken);
   return html`
     ${
@@ -25,9 +26,14 @@ function Forecast({ forecast }) {
     }
     ${
       forecast.waiting > 0 &&
-      html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong> because the most recent records are stored only in the block WAL. No data is lost as long as the WAL volume is intact. With the S3 WAL or the express WAL, other brokers can take over immediately. See docs/operations/troubleshooting.md#what-each-failure-does. Affected topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`
+      html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong> because the most recent records are stored only in the block WAL. No data is lost as long as the WAL volume is intact. With any other WAL, other brokers can take over immediately. See docs/operations/troubleshooting.md#what-each-failure-does. Affected topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`
     }
-    ${forecast.waiting === 0 && forecast.keepsQuorum && html`<p class="notice good">All partitions would fail over to other brokers.</p>`}
+    ${
+      stopsWal &&
+      html`<p class="notice bad"><strong>A replicated WAL would have only ${forecast.walStoresLeft} of its 3 stores.</strong> Writes need two, and a failover may have to wait until a voter returns with its disk. See docs/operations/wals.md.</p>`
+    }
+    ${forecast.walStoresLeft === 2 && html`<p class="notice note">The replicated WAL would continue on the disks of two voters, without a spare store.</p>`}
+    ${forecast.waiting === 0 && forecast.keepsQuorum && !stopsWal && html`<p class="notice good">All partitions would fail over to other brokers.</p>`}
     ${
       forecast.hasExpress &&
       html`<p class="notice note">A failover needs two of the three express WAL stores, unless the broker withdrew them before it failed. If a store is lost too, as in a zone failure, the takeover takes another ${duration(forecast.sessionMs)}.</p>`

@@ -37,8 +37,8 @@ function lane(row) {
   return html`<meter min="0" max="1" high="0.8" value=${row.used} aria-label=${`WAL ${row.name}`}></meter> ${percent(row.used)} used`;
 }
 
-const EXPRESS_STORES = [
-  { name: "Express WAL store", cell: (row) => row.name },
+const WAL_STORES = [
+  { name: "WAL store", cell: (row) => row.name },
   {
     name: "State",
     cell: (row) =>
@@ -46,19 +46,24 @@ const EXPRESS_STORES = [
         ? html`<${State} kind="bad">unavailable<//> ${row.problem}`
         : html`<${State} kind="good">available<//>`,
   },
+];
+
+const EXPRESS_STORES = [
+  ...WAL_STORES,
   { name: "Requests", isNumber: true, cell: (row) => count(row.requests) },
   { name: "Mean PUT latency", isNumber: true, cell: (row) => duration(row.meanPutMs) },
 ];
 
 function ExpressStores({ id, stores }) {
+  const kind = stores[0].name.startsWith("node://") ? "Replicated" : "Express";
   const available = stores.filter((row) => !row.problem).length;
   return html`
     ${
       available < 2 &&
-      html`<p class="notice bad">The express WAL cannot acknowledge writes until two of its stores are available. See docs/operations/wals.md#the-express-wal.</p>`
+      html`<p class="notice bad">The ${kind.toLowerCase()} WAL cannot acknowledge writes until two of its stores are available. See docs/operations/wals.md.</p>`
     }
-    ${available === 2 && html`<p class="notice note">The express WAL has no spare store. Writes stop if another store fails.</p>`}
-    <${Rows} columns=${EXPRESS_STORES} rows=${stores} label=${`Express WAL stores of broker ${id}`} />`;
+    ${available === 2 && html`<p class="notice note">The ${kind.toLowerCase()} WAL has no spare store. Writes stop if another store fails.</p>`}
+    <${Rows} columns=${kind === "Express" ? EXPRESS_STORES : WAL_STORES} rows=${stores} label=${`${kind} WAL stores of broker ${id}`} />`;
 }
 
 function walState(row) {
@@ -81,7 +86,7 @@ function Wals() {
   return html`<${Loaded} from=${from}>${(page) =>
     page.wals.some(isInUse) &&
     html`
-    <h2>S3 and express WALs</h2>
+    <h2>Replicated, S3 and express WALs</h2>
     <${Rows} columns=${WALS} rows=${page.wals.filter(isInUse)} label="WALs" />
     ${page.hasMore && html`<p class="quiet">Showing the first ${plural(page.wals.length, "WAL")}.</p>`}
   `}<//>`;

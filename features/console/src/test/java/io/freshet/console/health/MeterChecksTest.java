@@ -4,6 +4,7 @@ package io.freshet.console.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class MeterChecksTest {
@@ -55,5 +57,14 @@ class MeterChecksTest {
         assertThat(checks.problems()).extracting(Problem::check).containsExactly("table_skipping");
         checks.sample(Duration.ofMinutes(16).toMillis());
         assertThat(checks.problems()).isEmpty();
+    }
+
+    @Test
+    void oneSaturatedDiskDoesNotLimitTheReplicatedWal() {
+        AtomicInteger saturated = new AtomicInteger(1);
+        Gauge.builder("freshet.wal.replicas.saturated", saturated::get).register(meters);
+        assertThat(checks.problems()).isEmpty();
+        saturated.set(2);
+        assertThat(checks.problems()).extracting(Problem::check).containsExactly("wal_disks");
     }
 }
