@@ -75,7 +75,9 @@ final class VerifiedOrder<T> {
                 serveWhenVerified(from, next, verification.get());
                 return;
             }
-            serve.accept(next, verification.map(CompletableFuture::join).orElse(VerificationResult.NOT_NEEDED));
+            VerificationResult none = VerificationResult.NOT_NEEDED;
+            serve.accept(
+                    next, verification.isEmpty() ? none : verification.get().getNow(none));
         }
     }
 
