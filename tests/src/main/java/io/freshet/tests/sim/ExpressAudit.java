@@ -165,8 +165,16 @@ public final class ExpressAudit {
         return wal.placement().stores().stream().filter(WalStore::isMarked).count() >= 2;
     }
 
-    /** The WAL has reported a slot as durable, and the owner's lease, if it is modeled, is valid. */
-    void acknowledged(int brokerId, long walEpoch, long lsn) {
+    /**
+     * The WAL has reported a slot as durable. Returns whether the owner's lease is valid.
+     *
+     * @param leaseLeftMs how long the lease is still valid when the owner loses its registration
+     */
+    boolean acknowledges(int brokerId, long walEpoch, long lsn, long leaseLeftMs) {
+        if (world.time.nowMs() - leaseLeftMs >= orphanedAtMs(brokerId, walEpoch)) {
+            world.counts.add("lease prevents an acknowledgment");
+            return false;
+        }
         Wal wal = facts(brokerId, walEpoch);
         for (; wal.acknowledgedEnd <= lsn; wal.acknowledgedEnd++) {
             String key = ObjectKeys.slotKey(brokerId, walEpoch, wal.acknowledgedEnd);
@@ -176,6 +184,7 @@ public final class ExpressAudit {
                 world.counts.add("owner acknowledges after a false alarm");
             }
         }
+        return true;
     }
 
     /** The owner may now write the end without a fence. */

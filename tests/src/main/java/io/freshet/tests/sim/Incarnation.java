@@ -229,7 +229,7 @@ final class Incarnation implements ServingProcess {
                     if (world.allowsTakeover() && log.committedEndOffset() < log.endOffset()) {
                         world.counts.add("stream opens with records of a sealed WAL");
                     }
-                    if (world.buckets() != null) {
+                    if (world.hasWalStores()) {
                         log.useLane(anyLane());
                     }
                     partition.opened(log);

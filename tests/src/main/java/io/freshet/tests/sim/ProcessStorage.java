@@ -91,7 +91,11 @@ public final class ProcessStorage {
             SimDriver driver = new SimDriver(world, place.store, process);
             misleadings.add(driver::explains);
             this.objects = over(driver);
-            this.walStores = WalStores.of(objects);
+            WalStores main = WalStores.of(objects);
+            SimVoters voters = world.voters();
+            this.walStores = voters == null
+                    ? main
+                    : new WalStores(objects, main.opener(), main.owner(), 0, voters.connect(process));
         } else {
             this.objects = connect(buckets, buckets.main());
             buckets.all().forEach(bucket -> walBuckets.put(bucket.uri(), connect(buckets, bucket)));
@@ -104,7 +108,7 @@ public final class ProcessStorage {
                     world,
                     process);
         }
-        long lanesBytes = place.disk.bytes().length + S3_CAPACITY_BYTES * (buckets == null ? 1 : 2);
+        long lanesBytes = place.disk.bytes().length + S3_CAPACITY_BYTES * (world.hasWalStores() ? 2 : 1);
         this.config = StorageConfig.defaults()
                 .withUpload(random.between(2_000, 60_000), random.between(100, 3_000))
                 .withTailCacheBytes(random.between(lanesBytes, 3 * lanesBytes))
@@ -250,7 +254,12 @@ public final class ProcessStorage {
         if (buckets != null && WalEpochs.isExpress(slots.brokerEpoch()) && world.cluster() instanceof StorageCluster) {
             // This cluster has no sessions, so the lease is modeled.
             long leaseLeftMs = random.chance(0.7) ? buckets.leaseMs : random.between(0, buckets.leaseMs);
-            lane = new LeasedWal(world, lane, place.brokerId, slots.brokerEpoch(), leaseLeftMs);
+            lane = new AuditedWal(
+                    lane, slot -> buckets.audit().acknowledges(place.brokerId, slots.brokerEpoch(), slot, leaseLeftMs));
+        }
+        SimVoters voters = world.voters();
+        if (voters != null && slots.isExpress()) {
+            lane = new AuditedWal(lane, slot -> voters.audit.acknowledges(place.brokerId, slots.brokerEpoch(), slot));
         }
         return world.sabotage.wal(lane, process, random.fork());
     }
@@ -260,6 +269,15 @@ public final class ProcessStorage {
     }
 
     private S3WalConfig s3Config(long walEpoch) {
+        if (world.voters() != null && WalEpochs.isExpress(walEpoch) && random.chance(0.7)) {
+            return new S3WalConfig(
+                    place.brokerId,
+                    walEpoch,
+                    new S3WalConfig.Batching(20_000, 1, 1, 1, 1e6, 8, true),
+                    S3WalConfig.Flight.IMMEDIATE,
+                    S3_CAPACITY_BYTES,
+                    World.FENCE_RETENTION_MS);
+        }
         return new S3WalConfig(
                 place.brokerId,
                 walEpoch,

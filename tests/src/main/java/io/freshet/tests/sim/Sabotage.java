@@ -8,9 +8,11 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.WriteAheadLog;
+import io.freshet.wal.replica.Replica;
 import io.freshet.wal.s3.SlotFormat;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalStores;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Where tests break the product on purpose, to see that the simulator finds it: wrappers around its ports. This one breaks
@@ -72,6 +74,16 @@ public class Sabotage {
     /** The stores that the WALs of a process are given, in a run with {@link WalBuckets}. */
     public WalStores walStores(WalStores real, World world, SimProcess process) {
         return real;
+    }
+
+    /** Whether the replica of a voter syncs its files. */
+    public boolean syncsReplica(SimProcess voter) {
+        return true;
+    }
+
+    /** How a voter responds to a listing or a fence. */
+    public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
+        return real.list(wal, fences);
     }
 
     /** The format of S3 WALs' slots that storage is given. */

@@ -50,6 +50,8 @@ public final class SimMain {
         kinds.add(new SimKind(
                 "express", (seed, states, trace) -> Simulation.runOnBuckets(seed, Sabotage.NONE, states, trace)));
         kinds.add(new SimKind(
+                "replicated", (seed, states, trace) -> Simulation.runOnVoters(seed, Sabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
                 "quorum", (seed, states, trace) -> QuorumSimulation.run(seed, QuorumSabotage.NONE, states, trace)));
         kinds.add(new SimKind(
                 "whole",

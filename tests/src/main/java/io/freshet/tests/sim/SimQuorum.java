@@ -183,6 +183,10 @@ final class SimQuorum implements MetadataLog {
         if (buckets != null) {
             buckets.audit().committed(state.image());
         }
+        SimVoters voters = world.voters();
+        if (voters != null) {
+            voters.audit.committed();
+        }
         followers.forEach(SimFollower::onCommit);
     }
 

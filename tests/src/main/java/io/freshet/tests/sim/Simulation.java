@@ -29,33 +29,53 @@ final class Simulation {
     private final World world;
     private final Chaos chaos;
     private final @Nullable BucketChaos bucketChaos;
+    private final @Nullable VoterChaos voterChaos;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimConsumer> consumers = new ArrayList<>();
 
     private boolean needsOperator;
 
+    /** Where the slots are. */
+    private enum Stores {
+        MAIN,
+        BUCKETS,
+        VOTERS
+    }
+
     private Simulation(
-            long seed, boolean hasBuckets, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
-        this.world = new World(seed, hasBuckets ? WalBuckets.LANES : World.LANES, sabotage, states, trace);
+            long seed, Stores stores, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        List<List<String>> lanes = switch (stores) {
+            case MAIN -> World.LANES;
+            case BUCKETS -> WalBuckets.LANES;
+            case VOTERS -> SimVoters.LANES;
+        };
+        this.world = new World(seed, lanes, sabotage, states, trace);
         world.found(new SimQuorum(world, states.lend()));
         this.chaos = new Chaos(world);
-        this.bucketChaos = hasBuckets ? new BucketChaos(world, world.addBuckets(LEASE_MS), STEP_MS) : null;
+        this.bucketChaos =
+                stores == Stores.BUCKETS ? new BucketChaos(world, world.addBuckets(LEASE_MS), STEP_MS) : null;
+        this.voterChaos = stores == Stores.VOTERS ? new VoterChaos(world, world.addVoters(), chaos) : null;
     }
 
     /** Runs one seed. An exception that the product throws where it must not counts as a violation. */
     static Outcome run(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
-        return run(seed, false, sabotage, states, trace);
+        return run(seed, Stores.MAIN, sabotage, states, trace);
     }
 
     /** A short run with dense faults, whose WALs are express WALs or have a store of their own. */
     static Outcome runOnBuckets(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
-        return run(seed, true, sabotage, states, trace);
+        return run(seed, Stores.BUCKETS, sabotage, states, trace);
+    }
+
+    /** A run whose express WALs are replicated on the disks of voters. */
+    static Outcome runOnVoters(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        return run(seed, Stores.VOTERS, sabotage, states, trace);
     }
 
     private static Outcome run(
-            long seed, boolean hasBuckets, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+            long seed, Stores stores, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
         try {
-            Simulation simulation = new Simulation(seed, hasBuckets, sabotage, states, trace);
+            Simulation simulation = new Simulation(seed, stores, sabotage, states, trace);
             try {
                 simulation.run();
             } catch (RuntimeException | AssertionError e) {
@@ -117,7 +137,7 @@ final class Simulation {
         if (bucketChaos != null) {
             bucketChaos.beforeOpening();
         }
-        int brokers = bucketChaos == null ? 1 + world.random.below(4) : 2 + world.random.below(3);
+        int brokers = world.hasWalStores() ? 2 + world.random.below(3) : 1 + world.random.below(4);
         int partitions = 1 + world.random.below(5);
         int walBytes = 8192 + 4096 * (int) world.random.between(16, 60);
         for (int id = 0; id < brokers; id++) {
@@ -166,6 +186,9 @@ final class Simulation {
             bucketChaos.start();
             new TakeoverChaos(world, Objects.requireNonNull(world.buckets()), bucketChaos, chaos).start();
         }
+        if (voterChaos != null) {
+            voterChaos.start();
+        }
         long endMs = world.time.nowMs() + world.random.between(5_000, bucketChaos == null ? 30_000 : 15_000);
         while (world.time.nowMs() < endMs && isFine()) {
             world.time.runUntilMs(world.time.nowMs() + STEP_MS);
@@ -180,6 +203,9 @@ final class Simulation {
         chaos.end();
         if (bucketChaos != null) {
             bucketChaos.end();
+        }
+        if (voterChaos != null) {
+            voterChaos.end();
         }
         producers.forEach(SimProducer::stop);
         runUntil(

@@ -34,12 +34,12 @@ final class Tidying implements AutoCloseable {
                             process,
                             process,
                             storage.meters(),
-                            world.orphanGraceMs / (world.buckets() == null ? 20 : 4),
+                            world.orphanGraceMs / (world.hasWalStores() ? 4 : 20),
                             world.orphanGraceMs,
                             place.brokerId()),
                     ports.wals()::wals));
         }
-        this.compaction = world.compacts && world.buckets() == null ? compaction(world, storage, place) : null;
+        this.compaction = world.compacts && !world.hasWalStores() ? compaction(world, storage, place) : null;
     }
 
     private static CompactionService compaction(World world, ProcessStorage storage, ProcessStorage.Place place) {

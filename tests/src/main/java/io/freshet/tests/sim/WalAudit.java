@@ -76,6 +76,10 @@ public final class WalAudit {
         if (buckets != null && !wal.placement().isMain()) {
             return buckets.slot(wal, key);
         }
+        SimVoters voters = world.voters();
+        if (voters != null && wal.isExpress()) {
+            return voters.audit.recoverable(wal, key);
+        }
         SimStore.StoredObject object = world.store.getOrLost(key);
         return object == null ? null : object.bytes();
     }
@@ -102,6 +106,7 @@ public final class WalAudit {
                 }
             }
         }
-        return null;
+        SimVoters voters = world.voters();
+        return voters == null ? null : voters.leftOver();
     }
 }

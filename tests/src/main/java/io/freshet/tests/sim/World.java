@@ -51,6 +51,7 @@ public final class World {
     private @Nullable SimQuorum quorum;
     private @Nullable Cluster cluster;
     private @Nullable WalBuckets buckets;
+    private @Nullable SimVoters voters;
     private int processes;
 
     /**
@@ -116,6 +117,24 @@ public final class World {
     /** Null in a run whose slots are all in {@link #store}. */
     public @Nullable WalBuckets buckets() {
         return buckets;
+    }
+
+    /** Puts the express WALs on the disks of voters. Call it before a broker starts. */
+    SimVoters addVoters() {
+        SimVoters added = new SimVoters(this);
+        voters = added;
+        return added;
+    }
+
+    /** Null in a run without replicated WALs. */
+    @Nullable
+    SimVoters voters() {
+        return voters;
+    }
+
+    /** Whether some slots are outside {@link #store}. */
+    boolean hasWalStores() {
+        return buckets != null || voters != null;
     }
 
     public SimQuorum quorum() {

@@ -6,45 +6,35 @@ import io.freshet.common.FreshetException;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
 import java.nio.ByteBuffer;
-import java.util.Objects;
+import java.util.function.LongPredicate;
 
-/** An express WAL whose acknowledgments go to the audit, and stop when the owner's lease has expired. */
-final class LeasedWal extends ForwardingWal {
-    private final World world;
-    private final ExpressAudit audit;
-    private final int brokerId;
-    private final long walEpoch;
-    private final long leaseLeftMs;
+/** An express WAL whose acknowledgments go to an audit. */
+final class AuditedWal extends ForwardingWal {
+    private final LongPredicate acknowledges;
 
-    /** @param leaseLeftMs how long the lease is still valid when the owner loses its registration */
-    LeasedWal(World world, WriteAheadLog real, int brokerId, long walEpoch, long leaseLeftMs) {
+    /** @param acknowledges receives the slot of each durable entry, and returns false if the owner's lease has expired */
+    AuditedWal(WriteAheadLog real, LongPredicate acknowledges) {
         super(real);
-        this.world = world;
-        this.audit = Objects.requireNonNull(world.buckets()).audit();
-        this.brokerId = brokerId;
-        this.walEpoch = walEpoch;
-        this.leaseLeftMs = leaseLeftMs;
+        this.acknowledges = acknowledges;
     }
 
     @Override
     public void append(WalEntry entry) {
-        super.append(new Leased(entry));
+        super.append(new Audited(entry));
     }
 
-    private final class Leased implements WalEntry {
+    private final class Audited implements WalEntry {
         private final WalEntry entry;
 
-        Leased(WalEntry entry) {
+        Audited(WalEntry entry) {
             this.entry = entry;
         }
 
         @Override
         public void onDurable(long lsn) {
-            if (world.time.nowMs() - leaseLeftMs >= audit.orphanedAtMs(brokerId, walEpoch)) {
-                world.counts.add("lease prevents an acknowledgment");
+            if (!acknowledges.test(lsn)) {
                 entry.onFailed(new FreshetException(ErrorKind.FENCED, "The lease has expired"));
             } else {
-                audit.acknowledged(brokerId, walEpoch, lsn);
                 entry.onDurable(lsn);
             }
         }
