@@ -88,11 +88,14 @@ final class ReplicaFences {
         }
         return responses().thenApply(done -> {
             if (!slots.hasData(slot) && !isRuledOut(slot)) {
-                throw unknownEnd(
-                        "It continues when the unavailable voters return. If they are lost, keep the records that the others hold with:"
-                                + " bin/freshet storage end-wal "
-                                + ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot)
-                                + " --accept-loss --bucket URI. That loses nothing if two voters have intact disks");
+                boolean mayReturn = fences.stream().anyMatch(fence -> fence.contents == null);
+                throw unknownEnd((mayReturn
+                                ? "It continues when the unavailable voters return. If they are lost,"
+                                : "If the disks cannot be brought back,")
+                        + " keep the records that the others hold with:"
+                        + " bin/freshet storage end-wal "
+                        + ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot)
+                        + " --accept-loss --bucket URI. That loses nothing if two voters have intact disks");
             }
             return !slots.hasData(slot);
         });
