@@ -13,13 +13,14 @@
 #   seeds       random seeds of all simulations, or of the one in KIND (such as zones), for MINUTES (30) minutes
 #   kills       KILLS (100) rounds of kill -9 in each test that has such a loop
 #   faults      fault injection on five brokers for MINUTES (30) minutes
+#   replicated  fault injection on three voters and the disks of the replicated WAL for MINUTES (30) minutes, as root
 #   express     fault injection on three brokers and the three stores of the express WAL for MINUTES (30) minutes
 #   clouds      fault injection on three brokers with the Google driver, then with the Azure driver, each for MINUTES (10) minutes
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
 #   parsers     coverage-guided fuzzing of five groups of parsers, each for MINUTES (10) minutes
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system soak sources migrations ecosystem registry kafka seeds kills faults express clouds fuzz parsers)
+all=(system soak sources migrations ecosystem registry kafka seeds kills faults replicated express clouds fuzz parsers)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -64,6 +65,7 @@ run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 # With one JIT compiler and a lower load, the servers fit on two cores. Otherwise, restarts take the time that is meant for faults.
 inject_faults() { KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --rate 200 --seconds $((minutes * 60)) "$@"; }
 run_faults() { inject_faults --brokers 5; }
+run_replicated() { FRESHET_CHECK_HEAP=-Xmx3g inject_faults --lane replicated --brokers 3 --rate 1000; }
 run_express() { inject_faults --lane express --brokers 3 --override wal.express.puts.per.second=10; }
 run_clouds() {
   tests/clients/install-clouds.sh &&

@@ -3,12 +3,13 @@
 # Runs random workloads on Freshet and on Apache Kafka, and prints each plan and its checks. The exit code is 1 if a seed fails.
 # Environment variables (defaults in parentheses):
 #   MODE  both, freshet to omit Kafka, or plan to print the plans without running them (both)
+#   WAL   block, s3, express or replicated: runs the next COUNT seeds that draw this WAL (any)
 #   DIST  an unpacked distribution to test; skips the build, so the tests must be compiled (this build)
 #   WORK  the directory that keeps the logs of failed seeds (tests/target/random-workload)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
-if ! [[ "${MODE:=both} $*" =~ ^(both|freshet|plan)\ [0-9]+(\ [0-9]+)?$ ]]; then
-  echo "Usage: [MODE=both|freshet|plan] $0 FIRST_SEED [COUNT]" >&2
+if ! [[ "${MODE:=both} ${WAL:=any} $*" =~ ^(both|freshet|plan)\ (any|block|s3|express|replicated)\ [0-9]+(\ [0-9]+)?$ ]]; then
+  echo "Usage: [MODE=both|freshet|plan] [WAL=block|s3|express|replicated] $0 FIRST_SEED [COUNT]" >&2
   exit 2
 fi
 if [ -z "${DIST:-}" ]; then
@@ -24,4 +25,4 @@ export AWS_EC2_METADATA_DISABLED=true GCE_METADATA_HOST=127.0.0.1:1 AZURE_POD_ID
 exec java -Xmx6g -XX:MaxDirectMemorySize=6g "${jit[@]}" -Dfreshet.dist="$DIST" \
   -Dlog4j2.configurationFile="$root/tests/check-log4j2.properties" \
   -cp "$target/test-classes:$target/classes:$(cat "$target/host.classpath")" \
-  io.freshet.tests.random.RandomWorkload "$MODE" "$WORK" "$1" "${2:-1}"
+  io.freshet.tests.random.RandomWorkload "$MODE" "$WORK" "$1" "${2:-1}" "$WAL"

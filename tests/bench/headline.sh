@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Measures the table of docs/reference/performance.md: Apache Kafka 4.4.0 and each of Freshet's WALs, with default server settings. It needs 20 GiB of memory.
 # Environment variables (defaults in parentheses):
-#   SERVERS       columns to measure (kafka,block,express,s3)
-#   PARTS         broker: throughput, CPU and latency of one broker; cluster: failover and partition moves (broker,cluster)
+#   SERVERS       columns to measure (kafka,block,replicated,express,s3)
+#   PARTS         broker: throughput, CPU and latency of one broker; cluster: the same with three replicas, failover and partition moves (broker,cluster)
 #   LOADS         loads of the broker part (latency,fresh,default16,large,default1,replay,deletion)
 #   ROUNDS        measured runs of each load on each server (3)
 #   SECONDS_EACH  nominal duration of one producer run, which sets its number of records (6)
 #   CATCHUP_MIB   data that the replay reads (3072)
-#   MOVE_GIB      size of the topic of which half is moved (2)
+#   MOVE_GIB      size of the topic of which half is moved; 0 omits the move (2)
 #   KILLS         failures of each kind (3)
 #   NO_BUILD      if set, reuses the compiled benchmark classes
 #   WORK          data directory with room for 30 GiB, deleted first (tests/target/headline)
@@ -26,5 +26,5 @@ unset KAFKA_HEAP_OPTS KAFKA_OPTS KAFKA_JVM_PERFORMANCE_OPTS # the figures are fo
 exec "$JAVA" -Xmx512m -Xmn32m -XX:MaxDirectMemorySize=11g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
   -cp "$root/tests/target/classes:$(cat "$root/tests/target/headline.cp")" -Dlog4j2.configurationFile="$root/tests/check-log4j2.properties" \
   io.freshet.tests.bench.HeadlineBench "$FRESHET_DIST" "$root/tests/bench/kafka/target/lib" "$work" \
-  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-3}" "${SERVERS:-kafka,block,express,s3}" "${PARTS:-broker,cluster}" \
+  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-3}" "${SERVERS:-kafka,block,replicated,express,s3}" "${PARTS:-broker,cluster}" \
   "${LOADS:-latency,fresh,default16,large,default1,replay,deletion}"

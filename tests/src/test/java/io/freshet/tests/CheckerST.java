@@ -53,7 +53,7 @@ class CheckerST {
                 Disruption.Kind.MOVE,
                 Disruption.Kind.ZONE,
                 Disruption.Kind.ROUTING));
-        kinds.removeIf(Disruption.Kind::needsExpress);
+        kinds.removeIf(kind -> kind.needsExpress() || kind.needsReplicas());
         return kinds;
     }
 

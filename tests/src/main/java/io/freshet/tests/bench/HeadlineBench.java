@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /** Measures Apache Kafka and each of Freshet's WALs, and prints a column for each. Started by {@code tests/bench/headline.sh}. */
@@ -101,6 +102,9 @@ public final class HeadlineBench {
         List<HeadlineServer> servers = new ArrayList<>();
         try {
             for (Column column : options.columns) {
+                if (column == Column.REPLICATED) {
+                    continue; // it needs three nodes
+                }
                 Path own = Files.createDirectories(directory.resolve(name(column)));
                 servers.add(HeadlineServer.start(column, options.home, options.kafkaLibraries, own));
             }
@@ -120,6 +124,9 @@ public final class HeadlineBench {
         System.out.printf("%tT %s, cluster%n", LocalTime.now(), column);
         // A block WAL on a local disk has no failover to measure.
         ClusterBench cluster = new ClusterBench(
+                options.columns.contains(Column.REPLICATED) && (column == Column.KAFKA || column == Column.REPLICATED)
+                        ? Optional.of(new ReplicatedLoads(options.home, column, options.size, table))
+                        : Optional.empty(),
                 options.moveGib,
                 column == Column.BLOCK ? 0 : options.kills,
                 (figure, value) -> table.add(column, figure, 1, value));

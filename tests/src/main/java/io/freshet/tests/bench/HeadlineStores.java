@@ -32,6 +32,7 @@ record HeadlineStores(Store main, List<Store> express) implements AutoCloseable 
             case KAFKA -> Map.of();
             // With undo, the deletion load would remove no objects, while Kafka removes its files.
             case BLOCK -> Map.of("wal.lanes", "block", "wal.lane", "block", "undo.retention.ms", "0");
+            case REPLICATED -> Map.of("storage.uri", main.uri(), "wal.lanes", "express,s3", "wal.lane", "express");
             case EXPRESS ->
                 Map.of(
                         "storage.uri",

@@ -15,6 +15,7 @@ final class HeadlineTable {
     enum Column {
         KAFKA,
         BLOCK,
+        REPLICATED,
         EXPRESS,
         S3
     }
@@ -55,21 +56,23 @@ final class HeadlineTable {
 
     void print() {
         System.out.printf("%nMedian (minimum to maximum). Ratios are computed for each round.%n%n");
-        System.out.println("| Figure | Apache Kafka | Block WAL | Express WAL | S3 WAL | Block WAL / Kafka |");
-        System.out.println("|---|---|---|---|---|---|");
+        System.out.println(
+                "| Figure | Apache Kafka | Block WAL | Replicated WAL | Express WAL | S3 WAL | Block WAL / Kafka | Replicated WAL / Kafka |");
+        System.out.println("|---|---|---|---|---|---|---|---|");
         rows.forEach((figure, row) -> {
             System.out.print("| " + figure + " |");
             for (Column column : Column.values()) {
                 Samples samples = row.cells.get(column);
                 System.out.print(" " + (samples == null ? ABSENT : samples.text(row.decimals)) + " |");
             }
-            System.out.println(" " + ratioToKafka(row) + " |");
+            System.out.println(
+                    " " + ratioToKafka(row, Column.BLOCK) + " | " + ratioToKafka(row, Column.REPLICATED) + " |");
         });
     }
 
-    private static String ratioToKafka(Row row) {
+    private static String ratioToKafka(Row row, Column column) {
         Samples kafka = row.cells.get(Column.KAFKA);
-        Samples samples = row.cells.get(Column.BLOCK);
+        Samples samples = row.cells.get(column);
         return kafka == null || samples == null
                 ? ABSENT
                 : samples.dividedBy(kafka).text(2);

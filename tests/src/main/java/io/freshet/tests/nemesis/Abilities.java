@@ -23,23 +23,30 @@ record Abilities(Set<Disruption.Kind> kinds, Optional<Namespaces> namespaces, Li
 
     static final Set<Disruption.Kind> OF_ZONES = Set.of(Disruption.Kind.ZONE, Disruption.Kind.ROUTING);
 
-    /** For {@code wanted}, or for all kinds if it is empty. */
-    static Abilities of(Set<Disruption.Kind> wanted, boolean hasZones, boolean isExpress)
-            throws IOException, InterruptedException {
+    /** For the faults that the options list, or for all if they list none. */
+    static Abilities of(CheckerOptions options) throws IOException, InterruptedException {
+        Set<Disruption.Kind> wanted = options.kinds();
         EnumSet<Disruption.Kind> kinds =
                 wanted.isEmpty() ? EnumSet.allOf(Disruption.Kind.class) : EnumSet.copyOf(wanted);
-        if (!hasZones) {
+        if (options.zones().isEmpty()) {
             kinds.removeAll(OF_ZONES);
         }
-        kinds.removeIf(kind -> kind.needsExpress() && !isExpress);
+        kinds.removeIf(kind -> kind.needsExpress() && !options.isExpress());
+        kinds.removeIf(kind -> kind.needsReplicas() && !options.isReplicated());
         List<String> missing = new ArrayList<>();
+        if (kinds.stream().anyMatch(Disruption.Kind::needsReplicas)) {
+            VoterDisk.rejection().ifPresent(reason -> {
+                kinds.removeIf(Disruption.Kind::needsReplicas);
+                missing.add(reason);
+            });
+        }
         Optional<Namespaces> namespaces = Optional.empty();
-        if (kinds.stream().anyMatch(OF_NETWORKS::contains)) {
+        if (kinds.stream().anyMatch(Abilities::needsNamespaces)) {
             Namespaces.Permission permission = Namespaces.query();
             if (permission instanceof Namespaces.Permission.Granted granted) {
                 namespaces = Optional.of(granted.namespaces());
             } else if (permission instanceof Namespaces.Permission.Rejected rejected) {
-                kinds.removeAll(OF_NETWORKS);
+                kinds.removeIf(Abilities::needsNamespaces);
                 missing.add(rejected.reason());
             }
         }
@@ -48,5 +55,9 @@ record Abilities(Set<Disruption.Kind> kinds, Optional<Namespaces> namespaces, Li
             missing.add(FakeClocks.rejection().get());
         }
         return new Abilities(kinds, namespaces, missing);
+    }
+
+    private static boolean needsNamespaces(Disruption.Kind kind) {
+        return OF_NETWORKS.contains(kind) || kind.needsReplicas();
     }
 }

@@ -44,8 +44,7 @@ public final class CheckerMain {
         }
         boolean isOwn =
                 options.text("check").isEmpty() && options.text("bootstrap").isEmpty();
-        Abilities abilities =
-                isOwn ? Abilities.of(options.kinds(), !options.zones().isEmpty(), options.isExpress()) : Abilities.NONE;
+        Abilities abilities = isOwn ? Abilities.of(options) : Abilities.NONE;
         if (!abilities.missing().isEmpty() && !options.kinds().isEmpty()) {
             abilities.missing().forEach(System.err::println);
             System.exit(2);
@@ -122,23 +121,39 @@ public final class CheckerMain {
                         .nodeSettings(node -> zones.isEmpty()
                                 ? Map.of()
                                 : Map.of("broker.rack", zones.get((node.id() - 1) % zones.size())))
-                        .start()) {
+                        .prepare()) {
+            Optional<WalFaults> wal = Optional.empty();
+            if (options.isExpress()) {
+                wal = Optional.of(new ExpressFaults(cluster, walStores, s3.bucket()));
+            } else if (options.isReplicated()) {
+                ReplicaFaults replicas = new ReplicaFaults(cluster, s3.bucket());
+                if (abilities.kinds().stream().anyMatch(Disruption.Kind::needsReplicas)) {
+                    replicas.installDisks();
+                }
+                wal = Optional.of(replicas);
+            }
+            cluster.ids().forEach(cluster::start);
+            cluster.awaitReady();
             OUT.println("cluster " + cluster.bootstrap() + ", lane " + options.text("lane") + ", nemesis "
                     + abilities.kinds());
-            Optional<ExpressFaults> express = options.isExpress()
-                    ? Optional.of(new ExpressFaults(cluster, walStores, s3.bucket()))
-                    : Optional.empty();
-            return disrupt(options, abilities, cluster, s3, express, history);
+            return disrupt(options, abilities, cluster, s3, wal, history);
         }
     }
 
     private static Map<String, String> settings(CheckerOptions options, String storeUri, WalStoreGroup walStores) {
         Map<String, String> settings = new HashMap<>();
         settings.put("storage.uri", storeUri);
-        settings.put("wal.lanes", options.text("lane"));
-        settings.put("wal.lane", options.text("lane"));
-        settings.put("storage.upload.bytes", "4194304");
-        settings.put("storage.upload.interval.ms", "2000");
+        if (options.isReplicated()) {
+            // With the default upload interval, more records depend on the disks.
+            settings.put("wal.lanes", "express,s3");
+            settings.put("wal.lane", "express");
+            settings.put("controller.quorum.auto.join.enable", "true");
+        } else {
+            settings.put("wal.lanes", options.text("lane"));
+            settings.put("wal.lane", options.text("lane"));
+            settings.put("storage.upload.bytes", "4194304");
+            settings.put("storage.upload.interval.ms", "2000");
+        }
         settings.put("storage.compaction.interval.ms", "5000");
         settings.put("storage.delete.grace.ms", "10000");
         if (!options.zones().isEmpty()) {
@@ -156,14 +171,14 @@ public final class CheckerMain {
             Abilities abilities,
             Cluster cluster,
             Store s3,
-            Optional<ExpressFaults> express,
+            Optional<WalFaults> wal,
             Path history)
             throws Exception {
         List<String> problems = new ArrayList<>();
         try (Workload workload = options.workload(cluster.bootstrap(), Map.of()).start(history);
                 ZoneWatch zones = options.zones().isEmpty() ? null : new ZoneWatch(cluster)) {
             Nemesis nemesis =
-                    new Nemesis(cluster, s3, express, workload.availability(), options.seed(), abilities.kinds(), OUT);
+                    new Nemesis(cluster, s3, wal, workload.availability(), options.seed(), abilities.kinds(), OUT);
             problems.addAll(nemesis.run(Duration.ofSeconds(options.number("seconds"))));
             if (zones != null) {
                 problems.addAll(zones.finish(OUT));

@@ -29,10 +29,11 @@ final class CheckerOptions {
               --history FILE     where the history is kept
               --final-seconds N  time for the final reads (120)
               --seed N           draws everything (from the clock)
-              --lane LANE        the WAL of its own servers: block, s3, or express with three more S3 servers (s3)
+              --lane LANE        the WAL of its own servers: block, s3, replicated, or express with three more S3 servers (s3)
               --nemesis LIST     of kill,controller,pair,voters,pause,restart,partition,slow,clock,store,outage,move,zone,
                                  routing (all that this machine permits; the last two need --zones), and with --lane express
-                                 wal-kill,wal-pause,wal-empty,wal-zone,wal-pair
+                                 wal-kill,wal-pause,wal-empty,wal-zone,wal-pair, and with --lane replicated
+                                 machine,disk-full,disk-slow,disk-corrupt,disk-empty,disk-rollback,rolling,power
               --zones LIST       availability zones, such as a,b,c, over which brokers and clients are spread; its own servers
                                  then run with zone.routing=strict, and there is at least one in each zone
               --override K=V     configuration of its own servers; may be repeated
@@ -84,6 +85,12 @@ final class CheckerOptions {
         if (!isExpress() && kinds().stream().anyMatch(Disruption.Kind::needsExpress)) {
             throw new IllegalArgumentException("The faults of WAL stores need --lane express");
         }
+        if (!isReplicated() && kinds().stream().anyMatch(Disruption.Kind::needsReplicas)) {
+            throw new IllegalArgumentException("The faults machine, disk-*, rolling and power need --lane replicated");
+        }
+        if (isReplicated() && number("brokers") < 3) {
+            throw new IllegalArgumentException("--lane replicated needs --brokers 3 or more");
+        }
         seed = text("seed").isEmpty() ? System.nanoTime() : number("seed");
     }
 
@@ -102,6 +109,10 @@ final class CheckerOptions {
 
     boolean isExpress() {
         return text("lane").equals("express");
+    }
+
+    boolean isReplicated() {
+        return text("lane").equals("replicated");
     }
 
     long seed() {

@@ -29,13 +29,19 @@ public interface Disruption {
         return Duration.ZERO;
     }
 
+    /** Whether all partitions must accept writes before it ends, if it is the only fault. */
+    default boolean isTolerated() {
+        return false;
+    }
+
     /** What a fault falls upon; of each there is at most one fault at a time. */
     enum Victim {
         NODES,
         STORE,
         CLOCKS,
         PARTITIONS,
-        WAL_STORES
+        WAL_STORES,
+        REPLICAS
     }
 
     /** The kinds that a run may have. */
@@ -77,7 +83,18 @@ public interface Disruption {
         /** One of them and a node are lost together. */
         WAL_ZONE(Victim.WAL_STORES),
         /** Two of them are unavailable. */
-        WAL_PAIR(Victim.WAL_STORES);
+        WAL_PAIR(Victim.WAL_STORES),
+        /** A voter of the replicated WAL is lost with all its files, and later replaced. */
+        MACHINE(Victim.REPLICAS),
+        DISK_FULL(Victim.REPLICAS),
+        DISK_SLOW(Victim.REPLICAS),
+        DISK_CORRUPT(Victim.REPLICAS),
+        DISK_EMPTY(Victim.REPLICAS),
+        DISK_ROLLBACK(Victim.REPLICAS),
+        /** Each node restarts as soon as the previous one is ready. */
+        ROLLING(Victim.REPLICAS),
+        /** kill -9 of all nodes at once; the replicas lose their unsynced writes. */
+        POWER(Victim.REPLICAS);
 
         private final Victim victim;
 
@@ -86,7 +103,14 @@ public interface Disruption {
         }
 
         Set<Victim> victims() {
-            return this == WAL_ZONE ? Set.of(victim, Victim.NODES) : Set.of(victim);
+            if (this == ROLLING) {
+                return Set.of(victim, Victim.NODES, Victim.STORE); // no node becomes ready without the store
+            }
+            return this == WAL_ZONE || needsReplicas() ? Set.of(victim, Victim.NODES) : Set.of(victim);
+        }
+
+        public boolean needsReplicas() {
+            return victim == Victim.REPLICAS;
         }
 
         public boolean needsExpress() {
@@ -95,7 +119,7 @@ public interface Disruption {
     }
 
     /** A disruption of {@code kind}, drawn by {@code random}. */
-    static Disruption draw(Kind kind, Cluster cluster, Store store, Optional<ExpressFaults> express, Random random)
+    static Disruption draw(Kind kind, Cluster cluster, Store store, Optional<WalFaults> wal, Random random)
             throws IOException, InterruptedException {
         List<Integer> shuffled = new ArrayList<>(cluster.ids());
         Collections.shuffle(shuffled, random);
@@ -117,11 +141,7 @@ public interface Disruption {
             case MOVE -> AdminFaults.move(cluster, random.nextLong());
             case ZONE -> zone(cluster, cluster.zone(id));
             case ROUTING -> AdminFaults.routing(cluster, random.nextBoolean() ? "off" : "on");
-            case WAL_KILL -> express.orElseThrow().kill(random);
-            case WAL_PAUSE -> express.orElseThrow().pause(random);
-            case WAL_EMPTY -> express.orElseThrow().empty(random);
-            case WAL_ZONE -> express.orElseThrow().zone(id, random);
-            case WAL_PAIR -> express.orElseThrow().pair(random);
+            default -> wal.orElseThrow().draw(kind, id, random);
         };
     }
 
@@ -195,7 +215,21 @@ public interface Disruption {
 
     /** The same with a minimum duration. */
     static Disruption of(String name, Duration atLeast, Deed begin, Deed end) {
+        return of(name, atLeast, false, begin, end);
+    }
+
+    /** See {@link #isTolerated}. */
+    static Disruption tolerated(String name, Duration atLeast, Deed begin, Deed end) {
+        return of(name, atLeast, true, begin, end);
+    }
+
+    private static Disruption of(String name, Duration atLeast, boolean isTolerated, Deed begin, Deed end) {
         return new Disruption() {
+            @Override
+            public boolean isTolerated() {
+                return isTolerated;
+            }
+
             @Override
             public Duration atLeast() {
                 return atLeast;

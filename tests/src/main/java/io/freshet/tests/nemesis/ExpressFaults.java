@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,9 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /** Faults of the three stores of the express WAL. A store is emptied only while no WAL depends on an emptied one. */
-final class ExpressFaults {
+final class ExpressFaults implements WalFaults {
     private static final Duration READMISSION_WAIT = Duration.ofSeconds(15);
-    private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(120);
 
     /** Long enough for a takeover without the third store, and for the brokers to report two missing stores. */
     private static final Duration LONG_FAULT = Duration.ofSeconds(8);
@@ -22,41 +22,47 @@ final class ExpressFaults {
     ExpressFaults(Cluster cluster, WalStoreGroup group, Path mainBucket) {
         this.cluster = cluster;
         this.group = group;
-        this.redundancy = new Redundancy(cluster, group, mainBucket);
+        this.redundancy = new Redundancy(
+                cluster,
+                index -> Redundancy.read(group.get(index).bucket(), ObjectKeys.WAL_STORE_MARK)
+                        .split("\n", 2)[0],
+                mainBucket);
     }
 
-    Disruption kill(Random random) {
-        return kill(draw(random));
+    @Override
+    public Redundancy redundancy() {
+        return redundancy;
     }
 
-    Disruption pause(Random random) {
-        return pause(draw(random));
+    @Override
+    public List<Disruption.Kind> firstKinds(List<Disruption.Kind> kinds) {
+        return kinds.stream().filter(Disruption.Kind::needsExpress).toList();
     }
 
-    /** Only kills the store if an earlier loss is not repaired yet. */
-    Disruption empty(Random random) {
-        return empty(draw(random));
+    @Override
+    public Disruption draw(Disruption.Kind kind, int node, Random random) {
+        return switch (kind) {
+            case WAL_KILL -> kill(draw(random));
+            case WAL_PAUSE -> pause(draw(random));
+            case WAL_EMPTY -> empty(draw(random));
+            case WAL_ZONE -> zone(node, random);
+            case WAL_PAIR -> pair(random);
+            default -> throw new IllegalArgumentException(kind.name());
+        };
     }
 
-    Disruption pair(Random random) {
+    private Disruption pair(Random random) {
         int first = draw(random);
         int second = (first + 1) % group.stores().size();
         return both(kill(first), random.nextBoolean() ? kill(second) : pause(second));
     }
 
     /** A node and the store of its zone, which returns empty in half of the cases. */
-    Disruption zone(int node, Random random) {
+    private Disruption zone(int node, Random random) {
         int index = (node - 1) % group.stores().size();
         return both(
                 random.nextBoolean() ? empty(index) : kill(index),
                 Disruption.of("kill -9 node " + node, () -> cluster.kill(node), () -> cluster.start(node)));
-    }
-
-    /** Waits, after a fault, until all stores are in use again. Returns the problems. */
-    List<String> awaitAllStores() {
-        return redundancy.await(READMISSION_TIMEOUT).stream()
-                .map(missing -> READMISSION_TIMEOUT.toSeconds() + " s after the last fault, " + missing)
-                .toList();
     }
 
     private int draw(Random random) {
@@ -71,6 +77,7 @@ final class ExpressFaults {
         return Disruption.of("pause " + name(index), group.get(index)::pause, group.get(index)::resume);
     }
 
+    /** Only kills the store if an earlier loss is not repaired yet. */
     private Disruption empty(int index) {
         return redundancy.await(READMISSION_WAIT).isPresent()
                 ? Disruption.of(

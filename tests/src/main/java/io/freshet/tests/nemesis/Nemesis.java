@@ -44,7 +44,7 @@ public final class Nemesis {
     private final long beganNanos = System.nanoTime();
     private final List<String> problems = new ArrayList<>();
     private final FaultReport report;
-    private final Optional<ExpressFaults> express;
+    private final Optional<WalFaults> wal;
     private final Deque<Disruption.Kind> firstKinds = new ArrayDeque<>();
 
     public Nemesis(
@@ -60,48 +60,47 @@ public final class Nemesis {
     Nemesis(
             Cluster cluster,
             Store store,
-            Optional<ExpressFaults> express,
+            Optional<WalFaults> wal,
             Availability availability,
             long seed,
             Set<Disruption.Kind> kinds,
             PrintStream out) {
-        this.express = express;
+        this.wal = wal;
         this.cluster = cluster;
         this.store = store;
         this.availability = availability;
         this.random = new Random(seed);
         this.kinds = List.copyOf(EnumSet.copyOf(kinds));
         this.report = new FaultReport(out, beganNanos);
-        this.kinds.stream()
-                .filter(kind -> kind == Disruption.Kind.ZONE || kind.needsExpress())
-                .forEach(firstKinds::add);
+        this.kinds.stream().filter(kind -> kind == Disruption.Kind.ZONE).forEach(firstKinds::add);
+        wal.ifPresent(faults -> firstKinds.addAll(faults.firstKinds(this.kinds)));
     }
 
     /**
-     * Disrupts until {@code length} has passed, and leaves everything well.
+     * Disrupts until {@code length} has passed and the first faults have all occurred, and leaves everything well.
      *
      * @return what went worse than disruptions may; empty if nothing did
      */
     public List<String> run(Duration length) throws InterruptedException {
         long endNanos = beganNanos + length.toNanos();
-        while (System.nanoTime() < endNanos && problems.isEmpty()) {
-            try {
+        try {
+            while ((System.nanoTime() < endNanos || !firstKinds.isEmpty()) && problems.isEmpty()) {
                 round();
-            } catch (IOException | FreshetException e) {
-                problems.add(String.valueOf(e.getMessage()));
             }
-        }
-        if (problems.isEmpty()) {
-            express.ifPresent(faults -> problems.addAll(faults.awaitAllStores()));
+            if (problems.isEmpty() && wal.isPresent()) {
+                wal.get().redundancy().require();
+            }
+        } catch (IOException | FreshetException e) {
+            problems.add(String.valueOf(e.getMessage()));
         }
         report.print(availability.outagesSince(beganNanos));
         return problems;
     }
 
     private void round() throws IOException, InterruptedException {
-        if (express.isPresent() && !firstKinds.isEmpty()) {
+        if (firstKinds.stream().anyMatch(Disruption.Kind::needsExpress)) {
             // The first faults are measured alone: on brokers that have warmed up, and with all stores in use.
-            problems.addAll(express.get().awaitAllStores());
+            wal.orElseThrow().redundancy().require();
             Disruption.rest(SETTLING);
         }
         Disruption.rest(Duration.ofMillis(1000 + random.nextInt(3000)));
@@ -112,6 +111,9 @@ public final class Nemesis {
             disruption.begin();
         }
         Disruption.rest(Duration.ofMillis(Math.max(lengthMs, longest(chosen).toMillis())));
+        if (chosen.size() == 1 && chosen.get(0).isTolerated()) {
+            awaitHealed(System.nanoTime());
+        }
         for (Disruption disruption : chosen) {
             disruption.end();
         }
@@ -130,7 +132,7 @@ public final class Nemesis {
     /** At most one for each victim: nodes, stores, clocks, partitions. A run begins with the loss of a zone and each WAL store fault. */
     private List<Disruption> choose() throws IOException, InterruptedException {
         if (!firstKinds.isEmpty()) {
-            return List.of(Disruption.draw(firstKinds.remove(), cluster, store, express, random));
+            return List.of(draw(firstKinds.remove()));
         }
         List<Disruption.Kind> shuffled = new ArrayList<>(kinds);
         if (kinds.contains(Disruption.Kind.PARTITION)) {
@@ -143,10 +145,17 @@ public final class Nemesis {
             boolean isDrawn = random.nextInt(5) < 2 && (kind != Disruption.Kind.OUTAGE || random.nextInt(6) == 0);
             if (isDrawn && Collections.disjoint(victims, kind.victims())) {
                 victims.addAll(kind.victims());
-                chosen.add(Disruption.draw(kind, cluster, store, express, random));
+                chosen.add(draw(kind));
             }
         }
         return chosen;
+    }
+
+    private Disruption draw(Disruption.Kind kind) throws IOException, InterruptedException {
+        if (kind.needsReplicas()) {
+            wal.orElseThrow().redundancy().require();
+        }
+        return Disruption.draw(kind, cluster, store, wal, random);
     }
 
     private void awaitHealed(long healedNanos) throws IOException {

@@ -146,7 +146,7 @@ public final class PrivateNetwork implements NodeNetwork {
         Process process = start(command);
         String reported = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("The network refused: " + command + "\n" + reported);
+            throw new IOException("A command failed: " + command + "\n" + reported);
         }
         return reported;
     }

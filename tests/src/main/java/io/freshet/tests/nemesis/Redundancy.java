@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.tests.kit.cluster.Cluster;
-import io.freshet.tests.kit.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -26,9 +26,23 @@ import java.util.Optional;
  *
  * @param mainBucket the directory in which each object of the cluster's object store is a file
  */
-record Redundancy(Cluster cluster, WalStoreGroup group, Path mainBucket) {
+record Redundancy(Cluster cluster, Marks marks, Path mainBucket) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MS = 10_000;
+    private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(120);
+
+    /** The current marks of the three stores. */
+    interface Marks {
+        String of(int index) throws IOException;
+    }
+
+    /** Waits, after a fault, until all stores are in use again. */
+    void require() throws IOException {
+        Optional<String> missing = await(READMISSION_TIMEOUT);
+        if (missing.isPresent()) {
+            throw new IOException(READMISSION_TIMEOUT.toSeconds() + " s after the last fault, " + missing.get());
+        }
+    }
 
     /** Returns what is still missing after {@code timeout}, or empty as soon as nothing is. All nodes must be running. */
     Optional<String> await(Duration timeout) {
@@ -45,12 +59,10 @@ record Redundancy(Cluster cluster, WalStoreGroup group, Path mainBucket) {
         try {
             for (WalState wal : neededWals()) {
                 String placement = read(mainBucket, ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()));
-                for (Store store : group.stores()) {
-                    String mark =
-                            read(store.bucket(), ObjectKeys.WAL_STORE_MARK).split("\n", 2)[0];
-                    if (!placement.contains(" " + mark + " ")) {
+                for (int index = 0; index < WalPlacement.EXPRESS_STORES; index++) {
+                    if (!placement.contains(" " + marks.of(index) + " ")) {
                         return Optional.of("the " + WalEpochs.describe(wal.brokerId(), wal.brokerEpoch())
-                                + " has not admitted " + store.uri());
+                                + " has not admitted store " + (index + 1));
                     }
                 }
             }
@@ -60,7 +72,7 @@ record Redundancy(Cluster cluster, WalStoreGroup group, Path mainBucket) {
         }
     }
 
-    private static String read(Path bucket, String key) throws IOException {
+    static String read(Path bucket, String key) throws IOException {
         return Files.readString(bucket.resolve(key), StandardCharsets.ISO_8859_1);
     }
 

@@ -28,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Costs {
     private static final long INDEX_BYTES = 256 * Plan.KIB;
     private static final int INTERNAL_PARTITIONS = 6;
+    private static final Pattern REPLICA_OUTAGE = Pattern.compile("Store node://.* is unavailable");
     private static final String UPLOADS = "storage_upload_round_seconds_count";
 
     private final Plan plan;
@@ -36,6 +37,7 @@ final class Costs {
     private final Target target;
     private final Report report;
     private final long beginMs = Tasks.nowMs();
+    private final long outagesAtStart;
 
     Costs(Plan plan, Cluster cluster, Store store, Target target) {
         this.plan = plan;
@@ -43,6 +45,7 @@ final class Costs {
         this.store = store;
         this.target = target;
         report = target.report();
+        outagesAtStart = replicaOutages();
         store.resetRequests();
     }
 
@@ -84,22 +87,28 @@ final class Costs {
         // Uploads shrink with the memory limit, to no less than 1/256 of it. A batch counts 512 bytes more in the tail
         // cache.
         long fullUploads = (bytes + 512 * sum(ledgers, Ledger::batches)) / (servers.memoryMib() * 4L * Plan.KIB);
+        long outages = replicaOutages() - outagesAtStart;
         long uploads = metric.applyAsLong(UPLOADS);
+        if (servers.isReplicated()) {
+            // It also uploads after 4,096 slots, and each request can have its own.
+            fullUploads += plan.bulk().stream().mapToLong(Plan.Bulk::requests).sum() * servers.brokers() / 4096;
+        }
         // The log cleaner needs an upload whenever segment.ms of a compacted topic has passed.
         long rolls =
                 plan.cleaned().stream().anyMatch(Plan.Cleaned::isCompacted) ? elapsedMs / CleanedTopic.SEGMENT_MS : 0;
         report.atMost(
                 "uploads",
                 uploads,
-                servers.brokers() * (elapsedMs / servers.uploadIntervalMs() + rolls + 1)
+                servers.brokers() * (elapsedMs / uploadIntervalMs(servers.uploadIntervalMs(), outages) + rolls + 1)
                         + fullUploads
                         + 2L * servers.moves());
         // Twice the request budget allows for batches that reach their maximum age, and for hedging.
         long walPuts = 2 * (servers.wal().equals("express") ? 50 : 4) * elapsedMs / 1000 + 8;
+        // The replicated WAL writes only its placement, when it withdraws or admits a store.
         report.atMost(
                 "PUTs of the WAL",
                 walStore.requests().count("wal", Kind.PUT),
-                servers.brokers() * walPuts + fullUploads);
+                servers.isReplicated() ? servers.brokers() + 2 * outages : servers.brokers() * walPuts + fullUploads);
 
         long uploaded = metric.applyAsLong("storage_upload_bytes_total");
         long merged = metric.applyAsLong("compaction_bytes_written_total");
@@ -147,6 +156,7 @@ final class Costs {
     void checkDeletions(Ledger ledger) throws Exception {
         long firstMs = Tasks.nowMs();
         long uploads = metrics().applyAsLong(UPLOADS);
+        long outages = replicaOutages();
         long writes = writes(store.requests());
         try (RawProducer producer = new RawProducer(target, ledger)) {
             for (int round = 0; round < 8; round++) {
@@ -158,9 +168,23 @@ final class Costs {
                 Writers.deleteRecords(target, ledger, 5 * round);
             }
         }
-        long due = plan.servers().brokers() * (1 + (Tasks.nowMs() - firstMs) / 60_000);
+        long due = plan.servers().brokers()
+                * (1 + (Tasks.nowMs() - firstMs) / uploadIntervalMs(60_000, replicaOutages() - outages));
         report.atMost("DeleteRecords: uploads", metrics().applyAsLong(UPLOADS) - uploads, due);
         report.atMost("DeleteRecords: writes to the store", writes(store.requests()) - writes, 3 * due);
+    }
+
+    /** The replicated WAL uploads every second while a store is unavailable. */
+    private long uploadIntervalMs(long configuredMs, long outages) {
+        return plan.servers().isReplicated()
+                ? Math.min(configuredMs, outages > 0 ? 1000 : Plan.REPLICATED_UPLOAD_INTERVAL_MS)
+                : configuredMs;
+    }
+
+    private long replicaOutages() {
+        return target.brokers().stream()
+                .flatMap(node -> REPLICA_OUTAGE.matcher(node.output()).results())
+                .count();
     }
 
     private static long writes(Requests requests) {

@@ -20,7 +20,18 @@ record Plan(
     static final int KIB = 1 << 10;
     static final int MIB = 1 << 20;
 
-    record Servers(int brokers, int moves, String wal, boolean hasLatency, int memoryMib, int uploadIntervalMs) {}
+    /** The replicated WAL uploads at least this often. */
+    static final int REPLICATED_UPLOAD_INTERVAL_MS = 10_000;
+
+    record Servers(int brokers, int moves, String wal, boolean hasLatency, int memoryMib, int uploadIntervalMs) {
+        boolean isReplicated() {
+            return wal.equals("replicated");
+        }
+
+        String lane() {
+            return isReplicated() ? "express" : wal;
+        }
+    }
 
     /**
      * A topic with unlimited retention and many producers.
@@ -80,14 +91,15 @@ record Plan(
 
     static Plan draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        int brokers = pick(random, List.of(1, 1, 2));
+        boolean isReplicated = seed % 5 == 0;
+        int brokers = isReplicated ? 3 : pick(random, List.of(1, 1, 2));
         Servers servers = new Servers(
                 brokers,
                 (brokers - 1) * scale(random, 1, 10),
-                pick(random, List.of("block", "block", "s3", "s3", "express")),
+                isReplicated ? "replicated" : pick(random, List.of("block", "block", "s3", "s3", "express")),
                 random.nextBoolean(),
                 scale(random, 768, 4096),
-                scale(random, 300, 4000));
+                scale(random, 300, isReplicated ? REPLICATED_UPLOAD_INTERVAL_MS : 4000));
         int loadMs = scale(random, 8000, 25_000);
         int roundTrips = loadMs / (servers.wal.equals("s3") ? 300 : 80) / brokers;
         List<Bulk> bulk = List.of(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import javax.net.ServerSocketFactory;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
@@ -39,11 +40,15 @@ public final class RandomWorkload {
 
     private RandomWorkload() {}
 
-    /** The arguments are the mode ({@code both}, {@code freshet} or {@code plan}), a directory, the first seed and the count. */
+    /** The arguments are the mode ({@code both}, {@code freshet} or {@code plan}), a directory, the first seed, the count, and a WAL or {@code any}. */
     public static void main(String[] args) throws IOException {
         List<Long> failed = new ArrayList<>();
-        long first = Long.parseLong(args[2]);
-        for (long seed = first; seed < first + Long.parseLong(args[3]); seed++) {
+        long[] seeds = LongStream.iterate(Long.parseLong(args[2]), seed -> seed + 1)
+                .filter(seed ->
+                        args[4].equals("any") || Plan.draw(seed).servers().wal().equals(args[4]))
+                .limit(Long.parseLong(args[3]))
+                .toArray();
+        for (long seed : seeds) {
             if (args[0].equals("plan")) {
                 System.out.println(Plan.draw(seed).text());
                 continue;
@@ -126,9 +131,9 @@ public final class RandomWorkload {
                                 .map(store -> store.uri("wal-" + store.port()))
                                 .collect(Collectors.joining(",")),
                         "wal.lanes",
-                        servers.wal(),
+                        servers.lane(),
                         "wal.lane",
-                        servers.wal(),
+                        servers.lane(),
                         "storage.upload.interval.ms",
                         "" + servers.uploadIntervalMs(),
                         "storage.compaction.interval.ms",
@@ -143,7 +148,7 @@ public final class RandomWorkload {
                 .start();
     }
 
-    /** Empties the caches. The voter stops last. */
+    /** Empties the caches. A single voter stops last. */
     private static void restart(Cluster cluster) throws IOException {
         for (int id = cluster.ids().size(); id > 0; id--) {
             if (cluster.node(id).isAlive()) {

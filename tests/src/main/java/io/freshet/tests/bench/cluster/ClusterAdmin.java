@@ -43,6 +43,10 @@ final class ClusterAdmin implements AutoCloseable {
                 .get();
     }
 
+    void delete(String topic) throws InterruptedException, ExecutionException {
+        admin.deleteTopics(List.of(topic)).all().get();
+    }
+
     /** Waits until the cluster has that many brokers. */
     void awaitBrokers(int count) throws InterruptedException {
         await("there are " + count + " brokers", () -> brokers().size() == count);

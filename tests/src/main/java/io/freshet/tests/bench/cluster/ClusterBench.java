@@ -3,6 +3,7 @@ package io.freshet.tests.bench.cluster;
 
 import io.freshet.tests.bench.WriteClock;
 import io.freshet.tests.kit.KafkaProcess;
+import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
@@ -19,15 +21,17 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures the failovers of three nodes, then adds a fourth and moves half of the partitions of a filled topic to it.
+ * Measures the loads and failovers of three nodes, then adds a fourth and moves half of the partitions of a filled topic to it.
  *
- * @param gib the size of that topic
+ * @param gib the size of that topic; 0 omits the move
  * @param failures how often each kind of failure is caused
  * @param results receives each figure with its name
  */
-public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> results) {
+public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjDoubleConsumer<String> results) {
     private static final String TOPIC = "filled";
     private static final int PARTITIONS = 100;
+    private static final String LOADED_TOPIC = "loaded";
+    private static final int LOADED_PARTITIONS = 18;
     private static final int RECORD_BYTES = 16_384;
 
     /** The pattern is repeated, so that a compressing file system holds a large topic in little space. */
@@ -36,6 +40,11 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
     private static final int BATCH_BYTES = 1 << 20;
     private static final long GIB = 1L << 30;
     private static final Duration CALM = Duration.ofSeconds(10);
+
+    /** Runs on a topic with replication factor 3 and {@code min.insync.replicas=2}. */
+    public interface Loads {
+        void run(List<ServerProcess> brokers, String topic) throws Exception;
+    }
 
     public void measureKafka(Path libraries, Path directory) throws Exception {
         try (Nodes nodes = new Nodes(KafkaProcess.prepareCluster(
@@ -65,10 +74,21 @@ public record ClusterBench(double gib, int failures, ObjDoubleConsumer<String> r
         }
         try (ClusterAdmin admin = new ClusterAdmin(nodes.bootstrap())) {
             admin.awaitBrokers(Nodes.VOTERS);
+            if (loads.isPresent()) {
+                admin.create(
+                        LOADED_TOPIC,
+                        Nodes.assignment(LOADED_PARTITIONS, Nodes.VOTERS),
+                        Map.of("min.insync.replicas", "2"));
+                admin.awaitPreferred(LOADED_TOPIC);
+                loads.get().run(nodes.processes().subList(0, Nodes.VOTERS), LOADED_TOPIC);
+                admin.delete(LOADED_TOPIC); // a killed Kafka broker would have to recover it
+            }
             if (failures > 0) {
                 Failovers.measure(nodes, admin, failures, results);
             }
-            expand(nodes, admin);
+            if (gib > 0) {
+                expand(nodes, admin);
+            }
         }
     }
 

@@ -107,6 +107,17 @@ public final class Cluster implements AutoCloseable {
         processes.set(id - 1, plan.process(layout.node(id), distribution)).close();
     }
 
+    /** Formats the new, empty disk of a node. A voter must then join the quorum again. */
+    public void formatAsObserver(int id) throws IOException, InterruptedException {
+        plan.formatter.format(List.of(
+                "format",
+                "--cluster-id",
+                layout.clusterId(),
+                "--config",
+                propertiesFile(id).toString(),
+                "--no-initial-controllers"));
+    }
+
     public void kill(int id) {
         node(id).kill();
     }

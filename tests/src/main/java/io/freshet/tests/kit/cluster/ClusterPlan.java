@@ -28,7 +28,7 @@ public final class ClusterPlan {
             new HashMap<>(Map.of("KAFKA_HEAP_OPTS", "-Xms128m -Xmx640m -XX:MaxDirectMemorySize=1g"));
     private Function<LocalClusterNode, Map<String, String>> ownSettings = node -> Map.of();
     private Supplier<Path> distribution = FreshetProcess::distribution;
-    private Formatter formatter = KafkaStorage::run;
+    Formatter formatter = KafkaStorage::run;
 
     @Nullable
     NodeNetwork network;

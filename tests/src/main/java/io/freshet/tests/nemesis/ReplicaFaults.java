@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.nemesis;
+
+import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.nemesis.Disruption.Deed;
+import io.freshet.tests.nemesis.Disruption.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/** Faults of the three voters that hold the replicated WAL. Each requires that the cluster is redundant. Used by one thread. */
+final class ReplicaFaults implements WalFaults {
+    private static final Pattern OPENED = Pattern.compile("Opened the WAL replica .* with mark (\\S+)");
+    private static final Set<Kind> OF_ONE_DISK = EnumSet.range(Kind.DISK_FULL, Kind.DISK_ROLLBACK);
+
+    /** Long enough for a takeover, and for the withdrawal of a store. */
+    private static final Duration LONG_FAULT = Duration.ofSeconds(8);
+
+    /** The time in which records are acknowledged between two steps of a fault. */
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    private final Cluster cluster;
+    private final List<VoterDisk> disks;
+    private final Redundancy redundancy;
+
+    /** Each fault of a disk alternates between occurring with the kill of another broker, and alone. */
+    private final Set<Kind> aloneNext = EnumSet.noneOf(Kind.class);
+
+    ReplicaFaults(Cluster cluster, Path mainBucket) {
+        this.cluster = cluster;
+        disks = cluster.voters().stream().map(id -> new VoterDisk(cluster, id)).toList();
+        redundancy = new Redundancy(cluster, index -> mark(index + 1), mainBucket);
+    }
+
+    /** Call before the nodes start. */
+    void installDisks() throws IOException, InterruptedException {
+        for (VoterDisk disk : disks) {
+            disk.install();
+        }
+    }
+
+    private String mark(int id) throws IOException {
+        return OPENED.matcher(cluster.node(id).output())
+                .results()
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> new IOException("Node " + id + " has not opened its replica"))
+                .group(1);
+    }
+
+    @Override
+    public Redundancy redundancy() {
+        return redundancy;
+    }
+
+    @Override
+    public List<Kind> firstKinds(List<Kind> kinds) {
+        return Stream.of(
+                        kinds.stream().filter(Kind::needsReplicas),
+                        kinds.stream().filter(OF_ONE_DISK::contains),
+                        kinds.stream().filter(kind -> !kind.needsReplicas()))
+                .flatMap(part -> part)
+                .toList();
+    }
+
+    @Override
+    public Disruption draw(Kind kind, int node, Random random) {
+        List<Integer> voters = new ArrayList<>(cluster.voters());
+        Collections.shuffle(voters, random);
+        return switch (kind) {
+            case MACHINE -> machine(voters.get(0));
+            case ROLLING -> Disruption.of("rolling restart", this::restartInTurn, () -> {});
+            case POWER ->
+                Disruption.of(
+                        "power loss of all nodes",
+                        this::cutPower,
+                        () -> cluster.ids().forEach(cluster::start));
+            default -> ofDisk(kind, voters, new Random(random.nextLong()));
+        };
+    }
+
+    private Disruption machine(int id) {
+        return Disruption.tolerated(
+                "loss of node " + id + " with its disk",
+                LONG_FAULT,
+                () -> {
+                    cluster.kill(id);
+                    disk(id).remove();
+                    Utils.delete(cluster.dataDirectory(id).toFile());
+                },
+                () -> {
+                    cluster.formatAsObserver(id);
+                    disk(id).install();
+                    cluster.start(id);
+                });
+    }
+
+    private void restartInTurn() {
+        for (int id : cluster.ids()) {
+            cluster.stop(id);
+            cluster.start(id);
+            cluster.awaitReady();
+        }
+    }
+
+    private void cutPower() throws IOException, InterruptedException {
+        killAtOnce(cluster.ids());
+        for (VoterDisk disk : disks) {
+            disk.cutPower();
+        }
+    }
+
+    /** A kill waits for the exit, so all nodes are paused first. */
+    private void killAtOnce(List<Integer> ids) throws IOException, InterruptedException {
+        PrivateNetwork.sh("kill -STOP "
+                + String.join(
+                        " ",
+                        ids.stream()
+                                .map(id -> Long.toString(cluster.node(id).pid()))
+                                .toList()));
+        ids.forEach(cluster::kill);
+    }
+
+    /** @param voters the one whose disk fails, the one that may be killed, and the third */
+    private Disruption ofDisk(Kind kind, List<Integer> voters, Random random) {
+        int id = voters.get(0);
+        VoterDisk disk = disk(id);
+        boolean isAlone = !aloneNext.add(kind) && aloneNext.remove(kind);
+        List<Integer> killed = isAlone ? List.of() : List.of(voters.get(1));
+        Duration delay = Duration.ofMillis(List.of(200, 3000, 30_000).get(random.nextInt(3)));
+        boolean isRunning = isAlone || random.nextInt(3) == 0;
+        return switch (kind) {
+            case DISK_FULL -> whileRunning("full", id, killed, disk::fill, disk::free);
+            case DISK_SLOW ->
+                whileRunning(
+                        "slow (" + delay.toMillis() + " ms)", id, killed, () -> disk.slowDown(delay), disk::speedUp);
+            // Only a new mark shows when no WAL depends on the damaged slots any more.
+            case DISK_CORRUPT ->
+                isRunning
+                        ? whileRunning("corrupt", id, killed, () -> disk.corrupt(random), () -> crash(id))
+                        : whileDown("corrupt", voters, isAlone, () -> disk.corrupt(random));
+            case DISK_EMPTY ->
+                isRunning
+                        ? whileRunning("emptied", id, killed, disk::empty, () -> {})
+                        : whileDown("emptied", voters, isAlone, disk::empty);
+            case DISK_ROLLBACK -> whileDown("rolled back", voters, isAlone, disk::rollBack);
+            default -> throw new IllegalArgumentException(kind.name());
+        };
+    }
+
+    private void crash(int id) {
+        cluster.kill(id);
+        cluster.start(id);
+    }
+
+    private Disruption whileRunning(String state, int id, List<Integer> killed, Deed damage, Deed repair) {
+        String name = "disk of node " + id + " " + state;
+        if (killed.isEmpty()) {
+            return Disruption.tolerated(name, LONG_FAULT, damage, repair);
+        }
+        return Disruption.of(
+                name + ", kill -9 node " + killed.get(0),
+                LONG_FAULT,
+                () -> {
+                    damage.run();
+                    Disruption.rest(STEP);
+                    killed.forEach(cluster::kill);
+                },
+                () -> {
+                    repair.run();
+                    killed.forEach(cluster::start);
+                });
+    }
+
+    /**
+     * The first voter restarts with a damaged disk. Unless that occurs alone, the third disk is full just before, so that only the second
+     * voter has the last records. That voter is killed too, and returns last: a takeover that does not wait for it loses them.
+     */
+    private Disruption whileDown(String state, List<Integer> voters, boolean isAlone, Deed damage) {
+        int id = voters.get(0);
+        String name = "node " + id + " restarts " + state;
+        Deed restart = () -> {
+            disk(id).snapshot();
+            Disruption.rest(STEP);
+            killAtOnce(voters.subList(0, isAlone ? 1 : 2));
+            damage.run();
+            cluster.start(id);
+        };
+        if (isAlone) {
+            return Disruption.tolerated(name, Duration.ZERO, restart, () -> {});
+        }
+        return Disruption.of(
+                name + ", kill -9 node " + voters.get(1),
+                LONG_FAULT.multipliedBy(2),
+                () -> {
+                    disk(voters.get(2)).fill();
+                    restart.run();
+                    disk(voters.get(2)).free();
+                },
+                () -> cluster.start(voters.get(1)));
+    }
+
+    private VoterDisk disk(int id) {
+        return disks.get(id - 1);
+    }
+}
