@@ -40,10 +40,10 @@ public interface KafkaRequest extends Caller {
     SharedBytes retainedPart(ByteBuffer part);
 
     /**
-     * Stops counting this request's frame against the request memory, so that it cannot delay other requests. The frame stays valid until
-     * the response. The handler must bound such requests itself.
+     * Keeps a bulk transfer between nodes from delaying other requests. Its frame stops counting against the request memory, so the handler
+     * must bound such requests itself, and its connection moves to a separate event loop. Called by the handler, before it responds.
      */
-    default void releaseRequestMemory() {}
+    default void markAsBulk() {}
 
     /** The account for the records of the response. The front end closes it. */
     default ResponseMemory.Account responseMemory() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -96,14 +97,24 @@ class RequestsInFlightTest extends ServerOnSockets {
     }
 
     @Test
-    void aHandlerCanReleaseTheRequestMemoryEarly() throws Exception {
+    void aBulkConnectionMovesToAnotherLoopWithItsRequestsInFlight() throws Exception {
         try (RawClient client = new RawClient(port)) {
-            client.send(RawClient.frame(small(), 1));
-            KafkaRequest request = waiting.take();
-            request.releaseRequestMemory();
-            assertThat(memoryInUse()).isZero();
-            respond(request);
-            assertThat(client.readCorrelationId()).isEqualTo(1);
+            flood(client, small(), 300);
+            double before = memoryInUse();
+            KafkaRequest first = waiting.element();
+            CompletableFuture.runAsync(first::markAsBulk, first::runOnEventLoop).get();
+            assertThat(memoryInUse()).isLessThan(before);
+
+            for (int i = 0; i < SENT; i++) {
+                respond(waiting.take());
+            }
+            for (int i = 0; i < SENT; i++) {
+                assertThat(client.readCorrelationId()).isEqualTo(i);
+            }
+            assertThat(CompletableFuture.supplyAsync(
+                                    () -> Thread.currentThread().getName(), first::runOnEventLoop)
+                            .get())
+                    .startsWith("freshet-bulk");
         }
     }
 

@@ -117,7 +117,7 @@ public abstract class DelegatingRequest implements KafkaRequest {
     }
 
     @Override
-    public void releaseRequestMemory() {
-        delegate.releaseRequestMemory();
+    public void markAsBulk() {
+        delegate.markAsBulk();
     }
 }

@@ -32,7 +32,7 @@ public record WalOption(
         }
         options.add(new WalOption(
                 WalKeys.EXPRESS,
-                WalKeys.WAL_LANE + "=" + WalKeys.EXPRESS,
+                WalKeys.WAL_LANE + "=" + WalKeys.EXPRESS + (replicated.isCurrent ? " with wal.express.uris" : ""),
                 defaultLane.equals(WalKeys.EXPRESS) && !replicated.isCurrent,
                 500 / express.slotsPerSecond(),
                 "express PUT",

@@ -52,6 +52,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean flushQueued;
     private boolean draining;
     private boolean closed;
+    private boolean isBulk;
     private long lastActivityNanos;
     private @Nullable Future<?> idleCheck;
     private @Nullable Future<?> authenticationCheck;
@@ -166,6 +167,18 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
+    /** Event loop only. */
+    void moveToBulkLoop() {
+        if (!isBulk) {
+            isBulk = true;
+            channel.deregister().addListener(done -> {
+                if (channel.isOpen()) {
+                    parts.bulkLoops().register(channel);
+                }
+            });
+        }
+    }
+
     ResponseMemory.Account openAccount() {
         return parts.responses().open();
     }
@@ -245,7 +258,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** Runs {@code task} on the event loop after a while, whatever has become of the connection. Event loop only. */
     Future<?> executeLater(long delayMs, Runnable task) {
-        return channel.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        return channel.eventLoop().schedule((Runnable) () -> execute(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Runs {@code task} on the event loop; false if that has ended. Any thread. */
@@ -255,7 +268,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             return true;
         }
         try {
-            channel.eventLoop().execute(task);
+            channel.eventLoop().execute(() -> execute(task)); // the connection may have moved by then
             return true;
         } catch (RejectedExecutionException e) {
             return false;
@@ -411,7 +424,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         if (wrote && !flushQueued) {
             flushQueued = true;
-            channel.eventLoop().execute(this::flushNow);
+            channel.eventLoop().execute(() -> execute(this::flushNow));
         }
         closeIfDrained();
     }
@@ -530,7 +543,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void scheduleIdleCheck(long delayMs) {
-        idleCheck = channel.eventLoop().schedule(this::checkIdle, Math.max(1, delayMs), TimeUnit.MILLISECONDS);
+        idleCheck = executeLater(Math.max(1, delayMs), this::checkIdle);
     }
 
     private void checkIdle() {

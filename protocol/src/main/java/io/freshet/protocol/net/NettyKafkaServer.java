@@ -53,7 +53,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -68,6 +67,7 @@ public final class NettyKafkaServer implements KafkaServer {
     /** So often one loop or another is asked how late it is. */
     private static final int PROBE_PERIOD_MS = 10;
 
+    private static final int CORES_PER_BULK_LOOP = 8;
     private static final int HANDSHAKES_WAITING = 10_000;
 
     /** Netty's usual sizes, but up to 256 KiB: a busy producer needs fewer system calls. */
@@ -88,13 +88,11 @@ public final class NettyKafkaServer implements KafkaServer {
         this.parts = parts;
         this.handshakes = handshakes;
         KafkaServerConfig.Sockets sockets = parts.config().sockets();
-        this.epoll = sockets.preferNative() && Epoll.isAvailable();
+        this.epoll = usesEpoll(sockets);
         int threads = sockets.eventLoops() > 0
                 ? sockets.eventLoops()
                 : Runtime.getRuntime().availableProcessors();
-        ThreadFactory factory = Threads.factory("freshet-network");
-        this.eventLoops =
-                new FairEventLoops(threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this.eventLoops = loops("freshet-network", threads, sockets);
         Scheduler checks = schedulerOn(eventLoops.next());
         this.stallChecks = List.of(
                 checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock())),
@@ -154,7 +152,11 @@ public final class NettyKafkaServer implements KafkaServer {
                         metrics,
                         clock,
                         warnings,
-                        handshakes),
+                        handshakes,
+                        loops(
+                                "freshet-bulk",
+                                Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_BULK_LOOP),
+                                config.sockets())),
                 handshakes);
         try {
             config.listeners().forEach(server::bind);
@@ -163,6 +165,17 @@ public final class NettyKafkaServer implements KafkaServer {
             throw e;
         }
         return server;
+    }
+
+    private static boolean usesEpoll(KafkaServerConfig.Sockets sockets) {
+        return sockets.preferNative() && Epoll.isAvailable();
+    }
+
+    private static EventLoopGroup loops(String name, int threads, KafkaServerConfig.Sockets sockets) {
+        return new FairEventLoops(
+                threads,
+                Threads.factory(name),
+                usesEpoll(sockets) ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
     private static Scheduler schedulerOn(EventExecutor loop) {
@@ -221,7 +234,9 @@ public final class NettyKafkaServer implements KafkaServer {
         }
         connections.close().awaitUninterruptibly(timeoutMs);
         stallChecks.forEach(Scheduler.Cancellable::cancel);
-        eventLoops.shutdownGracefully(0, timeoutMs, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * timeoutMs);
+        for (EventLoopGroup loops : List.of(eventLoops, parts.bulkLoops())) {
+            loops.shutdownGracefully(0, timeoutMs, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * timeoutMs);
+        }
         Threads.stop(handshakes, Duration.ofMillis(timeoutMs));
         Threads.stop(parts.heap().workers(), Duration.ofMillis(timeoutMs));
     }

@@ -209,8 +209,9 @@ final class PendingRequest implements KafkaRequest {
     }
 
     @Override
-    public void releaseRequestMemory() {
+    public void markAsBulk() {
         frame.grant().giveBack();
+        connection.moveToBulkLoop();
     }
 
     @Override

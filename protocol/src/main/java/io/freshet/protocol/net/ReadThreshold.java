@@ -53,6 +53,10 @@ final class ReadThreshold extends ChannelInboundHandlerAdapter {
     }
 
     private void endWait(Channel channel) {
+        if (!channel.eventLoop().inEventLoop()) { // the connection has moved
+            channel.eventLoop().execute(() -> endWait(channel));
+            return;
+        }
         hasTimer = false;
         set(channel, ANY);
     }

@@ -7,6 +7,7 @@ import io.freshet.protocol.EnabledApis;
 import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.protocol.ResponseMemory;
+import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
  * What all connections of one server share.
  *
  * @param handshakes runs what takes long, or blocks, until a client is known
+ * @param bulkLoops serve the connections of bulk transfers; their threads start with the first one
  */
 record ServerParts(
         KafkaServerConfig config,
@@ -30,7 +32,8 @@ record ServerParts(
         NetworkMetrics metrics,
         Clock clock,
         LogLimiter warnings,
-        Executor handshakes) {
+        Executor handshakes,
+        EventLoopGroup bulkLoops) {
     private static final Logger LOG = LoggerFactory.getLogger(NettyKafkaServer.class);
 
     /** Rate-limited, because any client can cause these warnings. */

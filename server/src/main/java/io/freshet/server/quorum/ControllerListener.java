@@ -112,8 +112,8 @@ public final class ControllerListener implements AutoCloseable {
             if (!EnvelopeProtocol.WAL_REPLICA.matches(envelope)) {
                 return commands.handle(request, data);
             }
-            // The replica bounds its own queue, so a slow disk takes no memory from Raft and heartbeats.
-            request.releaseRequestMemory();
+            // Slots must take neither the memory nor the thread of Raft and heartbeats.
+            request.markAsBulk();
             return slots.handle(EnvelopeProtocol.WAL_REPLICA.unwrap(envelope));
         });
     }

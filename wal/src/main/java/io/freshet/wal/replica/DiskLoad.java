@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class DiskLoad {
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long LARGE_BYTES = 512 << 10;
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LARGE_BYTES = 256 << 10;
     private static final double SATURATED_SHARE = 0.7;
 
     private long sinceNs;

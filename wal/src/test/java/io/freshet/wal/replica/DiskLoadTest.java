@@ -10,7 +10,7 @@ class DiskLoadTest {
     private static final long MS = 1_000_000;
 
     @ParameterizedTest
-    @CsvSource({"4096, 1, 5000, false", "4096, 10, 400, true", "1048576, 1, 4000, true", "1048576, 1, 3000, false"})
+    @CsvSource({"4096, 10, 500, false", "4096, 100, 40, true", "1048576, 1, 4000, true", "1048576, 1, 3000, false"})
     void onlyLargeOrSlowGroupsSaturateADiskForOneWindow(int sizeBytes, long tookMs, int groups, boolean isSaturated) {
         DiskLoad load = new DiskLoad(0);
         for (int i = 0; i < groups; i++) {
