@@ -29,8 +29,9 @@ public final class ReplicaAdmission {
             return List.of();
         }
         List<Integer> brokers = node.manifests().wals().stream()
-                .filter(wal ->
-                        isWritten(wal) && wal.placement().stores().stream().anyMatch(this::isOutdated))
+                .filter(wal -> isWritten(wal)
+                        && wal.placement().isReplicated()
+                        && needsThisVoter(wal.placement().stores()))
                 .map(WalState::brokerId)
                 .toList();
         wasAdmitted = brokers.isEmpty();
@@ -45,7 +46,13 @@ public final class ReplicaAdmission {
         return owner != null && !owner.fenced() && owner.epoch() == wal.registration();
     }
 
-    private boolean isOutdated(WalStore store) {
-        return store.isReplica() && store.nodeId() == nodeId && !replica.mark().equals(Optional.of(store.mark()));
+    /** A new voter takes the place of one that was removed. */
+    private boolean needsThisVoter(List<WalStore> stores) {
+        return stores.stream()
+                .filter(store -> store.nodeId() == nodeId)
+                .findAny()
+                .map(own -> !replica.mark().equals(Optional.of(own.mark())))
+                .orElseGet(() -> stores.stream()
+                        .anyMatch(store -> node.voter(store.nodeId()).isEmpty()));
     }
 }

@@ -26,7 +26,8 @@ public final class WalSelection {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The express WAL needs exactly three stores, but " + ExpressKeys.URIS
-                            + " is empty and the quorum has one voter. Set it to three comma-separated URIs, or add two voters to use their disks.");
+                            + " is empty and the quorum has one voter. Set it to three comma-separated URIs, or use wal.lanes=s3 and"
+                            + " wal.lane=s3 until you have added two voters.");
         }
         if (clusterDefault.isEmpty() || WalKeys.selectsWal(config.values())) {
             exposure(config)
