@@ -227,12 +227,13 @@ public final class Restore {
             }
             List<String> losses = gaps.losses();
             if (isAtRest && !losses.isEmpty() && !options.acceptLoss()) {
-                if (losses.stream().allMatch(loss -> loss.endsWith(PlacedWalGaps.UNLESS_ON_VOTERS))) {
+                if (losses.stream().anyMatch(loss -> loss.endsWith(PlacedWalGaps.UNLESS_ON_VOTERS))) {
                     throw invalid(
-                            "The records of the last seconds were only on the disks of the voters. A restore loses:\n  "
+                            "The records of the last seconds were only on the disks of the voters. A restore can lose:\n  "
                                     + list(losses)
                                     + "\nThe directory was not restored. Keep the node ID and the directory wal of each surviving voter, so that the"
-                                    + " brokers recover what it holds, and retry with --accept-loss");
+                                    + " brokers recover what it holds, and retry with --accept-loss. Leave running brokers running. If the mirror"
+                                    + " was off or stalled (alert FreshetMirrorStalled), use bin/freshet storage fsck --rebuild instead, which keeps all uploaded records");
                 }
                 throw invalid("The metadata mirror is older than the records in " + store.describe()
                         + ", probably because it was off or stalled, or a WAL cannot be read:\n  "
