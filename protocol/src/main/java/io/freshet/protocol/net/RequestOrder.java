@@ -37,7 +37,7 @@ final class RequestOrder {
     /** Whether the requests in flight, including those whose responses wait for earlier ones, leave room for another. */
     boolean hasRoom() {
         PendingRequest last = pending.peekLast();
-        return last != null && last.header().apiKey() == ApiKeys.PRODUCE
+        return (last != null && last.header().apiKey() == ApiKeys.PRODUCE)
                 ? pipelines.hasRoom(pending.size(), pendingBytes)
                 : pending.size() < maxRequests;
     }
