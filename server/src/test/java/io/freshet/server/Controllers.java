@@ -214,6 +214,8 @@ final class Controllers implements AutoCloseable {
     static Set<Integer> changes(QuorumNode node) {
         return node.image().configs().resourceData().keySet().stream()
                 .filter(resource -> resource.type() == ConfigResource.Type.BROKER)
+                .filter(resource ->
+                        node.image().configs().configMapForResource(resource).containsKey("log.retention.ms"))
                 .map(resource -> Integer.parseInt(resource.name()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
