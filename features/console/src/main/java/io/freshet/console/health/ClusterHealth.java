@@ -82,13 +82,20 @@ public final class ClusterHealth implements AutoCloseable {
     }
 
     private Cancellable every(long intervalMs, Runnable task) {
-        return context.services().scheduler().scheduleRepeatedly(intervalMs, () -> {
+        return context.services()
+                .scheduler()
+                .scheduleRepeatedly(intervalMs, unlessRejected(() -> executor.execute(unlessRejected(task))));
+    }
+
+    /** A running task submits further tasks, so it can be rejected too. */
+    private static Runnable unlessRejected(Runnable task) {
+        return () -> {
             try {
-                executor.execute(task);
+                task.run();
             } catch (RejectedExecutionException e) {
                 LOG.debug("Skipping a health check because the broker is busy or stopping", e);
             }
-        });
+        };
     }
 
     public EventLog events() {
