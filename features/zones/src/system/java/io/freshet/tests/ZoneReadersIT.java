@@ -112,7 +112,7 @@ class ZoneReadersIT {
             try {
                 createTopics(cluster);
                 producer.initTransactions();
-                readTail(cluster, producer);
+                readTail(cluster, producer, lane.equals("express"));
                 readAcrossAMove(cluster, producer);
                 readDeletedRecords(cluster);
             } finally {
@@ -129,7 +129,9 @@ class ZoneReadersIT {
         cluster.admin.createTopics(topics).all().get(30, TimeUnit.SECONDS);
     }
 
-    private void readTail(EmbeddedCluster cluster, KafkaProducer<String, String> producer) throws Exception {
+    /** @param mayUpload with the replicated WAL, the tail is uploaded every 10 seconds, and is then read from objects */
+    private void readTail(EmbeddedCluster cluster, KafkaProducer<String, String> producer, boolean mayUpload)
+            throws Exception {
         write(producer);
         readers.add(new Reader(cluster, "client.id", "first,freshet_az=b"));
         readers.add(new Reader(cluster, "client.id", "second,freshet_az=b"));
@@ -144,7 +146,7 @@ class ZoneReadersIT {
         for (int brokerId : List.of(2, 3)) {
             assertThat(metric(cluster, brokerId, "freshet_zone_bytes_total", "tail"))
                     .as("only the block WAL's tail crosses, and only once")
-                    .isBetween(topicBytes, 1.05 * topicBytes);
+                    .isBetween(mayUpload ? 0 : topicBytes, 1.05 * topicBytes);
             assertThat(metric(cluster, brokerId, "freshet_zone_store_reads_total"))
                     .isPositive();
         }
