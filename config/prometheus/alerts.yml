@@ -171,6 +171,13 @@ groups:
         annotations:
           summary: "Object compaction on {{ $labels.instance }} is {{ $value | humanize }} segments behind and is not catching up"
           description: The metadata grows with every upload. Check this broker's log and its storage.compaction settings, or add brokers.
+      - alert: FreshetDamagedObjects
+        expr: freshet_storage_damaged_objects > 0
+        for: 1m
+        labels: {severity: critical, check: damage}
+        annotations:
+          summary: "{{ $labels.instance }} has found {{ $value }} missing or damaged data objects"
+          description: bin/freshet storage repair lists the affected records and repairs them.
       - alert: FreshetErasureOverdue
         expr: freshet_erasure_overdue_seconds > 0
         for: 30m

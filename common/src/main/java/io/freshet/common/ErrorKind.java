@@ -32,4 +32,9 @@ public enum ErrorKind {
     public boolean isRetriable() {
         return retriable;
     }
+
+    /** Whether a read that failed in this way may have met lost or damaged data. */
+    public boolean isDamage() {
+        return this == MISSING || this == CORRUPT;
+    }
 }

@@ -103,6 +103,11 @@ public final class OpenStore implements AutoCloseable {
         return await(store.stat(key));
     }
 
+    /** The bytes of an object; empty if it does not exist. */
+    public Optional<ObjectBytes> bytes(String key) {
+        return stat(key).map(found -> bytes(key, found.sizeBytes()));
+    }
+
     /** The bytes of an object whose size is known. */
     public ObjectBytes bytes(String key, long sizeBytes) {
         return new ObjectBytes() {

@@ -50,6 +50,8 @@ import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.ReservedPorts;
 import io.freshet.server.admission.MetadataBootstrap;
 import io.freshet.server.admission.StoreAdmission;
+import io.freshet.server.damage.ObjectAudit;
+import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.health.FencingHealth;
 import io.freshet.server.health.LeaseHealth;
@@ -188,7 +190,9 @@ final class BrokerWiring {
                         config.wal(),
                         wal::blockWal,
                         runtime.scheduler()));
-        StreamStorage streams = recoverStorage(quorum, registration, wal, blockWal);
+        ObjectAudit audit = opened.add("object audit", new ObjectAudit(config, runtime, quorum.store, quorum.node));
+        QuorumMetadata manifests = new QuorumMetadata(quorum.node, audit::suspect);
+        StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
 
         KafkaWiring kafka = new KafkaWiring(
                 config,
@@ -197,9 +201,10 @@ final class BrokerWiring {
                 registration.membership.lease(),
                 quorum.wiring.permissions(),
                 security.tokens);
-        FeatureContext context = openPartitions(quorum, registration, streams, kafka, http);
+        FeatureContext context = openPartitions(quorum, manifests, registration, streams, kafka, http);
         http.gate().connect(context.cluster().peers(), context.endpoints().peerRequests());
         serveInspection(context, quorum.node, wal, bootstrap);
+        new RepairRoutes(context, audit).register();
         UndoService.start(context, opened);
         Features features = opened.add("features of a failed start", new Features());
         features.start(context);
@@ -308,7 +313,7 @@ final class BrokerWiring {
     }
 
     private StreamStorage recoverStorage(
-            Quorum quorum, Registration registration, WalWiring wal, BlockWalStart blockWal) {
+            Quorum quorum, QuorumMetadata manifests, Registration registration, WalWiring wal, BlockWalStart blockWal) {
         readiness.phase("recovering the write-ahead log");
         long brokerEpoch = registration.brokerEpoch;
         WalStores walStores = withControllersLease(quorum.walStores, registration.membership);
@@ -317,7 +322,7 @@ final class BrokerWiring {
                 quorum.store,
                 wal.lanes(walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
                 takeover.sealedWals(),
-                new QuorumMetadata(quorum.node),
+                manifests,
                 brokerEpoch,
                 opened);
         takeover.start(brokerEpoch, walDevices, opened);
@@ -346,9 +351,14 @@ final class BrokerWiring {
 
     /** Opens the partitions and the Kafka APIs, and returns what features build on. */
     private FeatureContext openPartitions(
-            Quorum quorum, Registration registration, StreamStorage streams, KafkaWiring kafka, HttpWiring http) {
+            Quorum quorum,
+            QuorumMetadata manifests,
+            Registration registration,
+            StreamStorage streams,
+            KafkaWiring kafka,
+            HttpWiring http) {
         readiness.phase("opening partitions");
-        Partitions partitions = kafka.start(quorum.node, streams, registration.brokerEpoch, quorum.store, opened);
+        Partitions partitions = kafka.start(manifests, streams, registration.brokerEpoch, quorum.store, opened);
         GroupLags lags = new MetricsWiring(config, runtime)
                 .start(http.metrics(), quorum.node, kafka, partitions, streams, opened);
         quorum.wiring.registerQuorumApis(kafka.router());

@@ -11,7 +11,6 @@ import io.freshet.broker.retention.Retention;
 import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
-import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumMetadata;
@@ -39,7 +38,11 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
 
     /** The opened parts of this broker that compaction reads and writes. */
     record Around(
-            ObjectStore store, MetadataNode metadata, StreamStorage streams, RetentionGuard guard, long brokerEpoch) {}
+            ObjectStore store,
+            QuorumMetadata metadata,
+            StreamStorage streams,
+            RetentionGuard guard,
+            long brokerEpoch) {}
 
     void start(
             Partitions partitions,
@@ -53,7 +56,7 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
                         compactionConfig(),
                         config.kafka().getLong(FreshetKeys.STORAGE_ERASURE_DEADLINE_MS),
                         parts("freshet-erasure", 1, around.streams::isOverloaded, opened),
-                        new BrokerErasureScope(around.metadata, config.nodeId(), partitions, isBeingCleaned)));
+                        new BrokerErasureScope(around.metadata.node(), config.nodeId(), partitions, isBeingCleaned)));
         boolean isEnabled = config.kafka().getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE);
         if (!isEnabled) {
             LOG.warn(
@@ -116,8 +119,8 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
         opened.add(threadName + " thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
         return new CompactionParts(
                 around.store,
-                new QuorumMetadata(around.metadata),
-                around.metadata.controller()::replaceSegments,
+                around.metadata,
+                around.metadata.node().controller()::replaceSegments,
                 runtime.clock(),
                 runtime.scheduler(),
                 runtime.randomness(),

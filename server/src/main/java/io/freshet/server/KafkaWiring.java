@@ -60,6 +60,7 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.OpenPartitionsWatch;
+import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.StreamStorage;
 import io.freshet.wal.s3.SealedWals;
 import io.micrometer.core.instrument.Counter;
@@ -201,7 +202,8 @@ final class KafkaWiring {
 
     /** Opens every partition that this broker owns, then the coordinators over them, and waits until all can serve. Returns the partitions. */
     Partitions start(
-            MetadataNode metadata, StreamStorage streams, long brokerEpoch, ObjectStore store, OpenedParts opened) {
+            QuorumMetadata manifests, StreamStorage streams, long brokerEpoch, ObjectStore store, OpenedParts opened) {
+        MetadataNode metadata = manifests.node();
         ClientQuotas quotas = opened.add(
                 "quotas",
                 new ClientQuotas(
@@ -291,7 +293,8 @@ final class KafkaWiring {
         shares.start(router, led, permissions);
         new HandOverWiring(config, runtime).start(metadata, partitions, streams, brokerEpoch, moving, opened);
         RetentionGuard guard = partition -> hasAllGuards ? retentionGuards.neededFrom(partition) : 0;
-        new CompactionWiring(config, runtime, new CompactionWiring.Around(store, metadata, streams, guard, brokerEpoch))
+        new CompactionWiring(
+                        config, runtime, new CompactionWiring.Around(store, manifests, streams, guard, brokerEpoch))
                 .start(partitions, topicConfigs, liveValues, opened);
         return partitions;
     }

@@ -173,6 +173,7 @@ public final class StorageWiring {
                         pace,
                         metadata::isInternal,
                         kafka.getInt(FreshetKeys.STORAGE_BLOCK_BYTES)));
+        reader.onUnreadable(metadata::reportUnreadable);
         ExecutorService uploads = Threads.pool("freshet-upload", uploadThreads(), UPLOAD_QUEUE);
         opened.add("upload threads", () -> Threads.stop(uploads, Duration.ofSeconds(10)));
         StorageParts parts = new StorageParts(

@@ -33,6 +33,9 @@ public interface StreamMetadata {
         return "Stream " + streamId;
     }
 
+    /** Reports an object that could not be read. It may only have been replaced meanwhile. Does not block. */
+    default void reportUnreadable(long objectId) {}
+
     /** Whether all nodes can read objects with {@link StateBlock}s. */
     default boolean allowsStateBlocks() {
         return false;

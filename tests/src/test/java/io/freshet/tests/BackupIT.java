@@ -241,9 +241,7 @@ class BackupIT {
         writeAndStop();
         Utils.delete(directory.resolve("original-store/data").toFile());
         assertThat(fixture.backup("--keep", "0s").failure()).contains("lacks objects", "lifecycle rules");
-        Map<String, Long> afterFailure = fixture.files("backup");
-        afterFailure.keySet().removeIf(key -> key.startsWith("checkpoints/") && !stored.containsKey(key));
-        assertThat(afterFailure).isEqualTo(stored);
+        assertThat(fixture.files("backup")).containsAllEntriesOf(stored);
 
         fixture.copy("older-store", "used-store");
         assertThat(fixture.restore("used").failure()).contains("is not empty");

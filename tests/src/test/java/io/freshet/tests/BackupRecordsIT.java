@@ -44,13 +44,13 @@ class BackupRecordsIT {
             produce(server, "log", System.currentTimeMillis());
         }
         replace("original-store", TEXT, TEXT.toUpperCase(Locale.ROOT));
-        assertThat(fixture.backup().failure()).contains("has a wrong checksum");
+        assertThat(fixture.backup().failure()).contains("has damaged ones");
         replace("original-store", TEXT.toUpperCase(Locale.ROOT), TEXT);
         fixture.backup().success();
 
         replace("backup", TEXT, TEXT.toUpperCase(Locale.ROOT));
 
-        assertThat(fixture.restore("restored").success()).contains("has a wrong checksum", "fsck --deep");
+        assertThat(fixture.restore("restored").failure()).contains("has a damaged copy", "--accept-loss");
     }
 
     @Test

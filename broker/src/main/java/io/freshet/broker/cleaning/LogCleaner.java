@@ -60,7 +60,7 @@ public final class LogCleaner implements AutoCloseable {
     private final Deque<Worker> idle = new ArrayDeque<>();
     private final Map<Ownership, CleaningPolicy> counters = new HashMap<>();
     private final Set<Ownership> surveyed = ConcurrentHashMap.newKeySet();
-    private final Map<Ownership, Long> quarantinedAtNanos = new HashMap<>();
+    private final Map<Ownership, Quarantine> quarantined = new HashMap<>();
     private final Map<TopicIdPartition, Worker> cleaning = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile @Nullable Cancellable timer;
@@ -69,6 +69,9 @@ public final class LogCleaner implements AutoCloseable {
     private record Worker(CleaningConfig config, boolean isInternalOnly, StreamRewriter rewriter) {}
 
     private record Ownership(TopicIdPartition partition, int leaderEpoch) {}
+
+    /** A repair changes the rewrite count, which ends the quarantine early. */
+    private record Quarantine(long sinceNanos, long rewriteCount) {}
 
     private record Candidate(CleanablePartition partition, LogConfig topic, CleanableRange range) {
         boolean isDue() {
@@ -193,7 +196,7 @@ public final class LogCleaner implements AutoCloseable {
     private Optional<Candidate> findCandidate(CleaningConfig config, Predicate<String> hasThread) {
         long nowNanos = parts.clock().nanoTime();
         long nowMs = parts.clock().wallMs();
-        quarantinedAtNanos.values().removeIf(since -> nowNanos - since > QUARANTINE_NANOS);
+        quarantined.values().removeIf(held -> nowNanos - held.sinceNanos > QUARANTINE_NANOS);
         Set<Ownership> open = new HashSet<>();
         Optional<Candidate> dirtiest = Optional.empty();
         double maxRatio = 0;
@@ -205,6 +208,8 @@ public final class LogCleaner implements AutoCloseable {
             }
             Ownership ownership = new Ownership(partition.id(), partition.leaderEpoch());
             open.add(ownership);
+            quarantined.computeIfPresent(
+                    ownership, (key, held) -> held.rewriteCount == partition.rewriteCount() ? held : null);
             tails.check(partition, topic, nowNanos, config.backoffMs());
             if (isCleaning(partition)) {
                 continue;
@@ -216,15 +221,15 @@ public final class LogCleaner implements AutoCloseable {
                 continue;
             }
             Candidate candidate = guarded(new Candidate(partition, topic, all), nowMs);
-            if (candidate.isDue() && !quarantinedAtNanos.containsKey(ownership)) {
+            if (candidate.isDue() && !quarantined.containsKey(ownership)) {
                 dirtiest = dirtiest.filter(known -> dirtier().compare(known, candidate) >= 0)
                         .or(() -> Optional.of(candidate));
             }
         }
         surveyed.retainAll(open);
         counters.keySet().retainAll(open);
-        quarantinedAtNanos.keySet().retainAll(open);
-        meters.looked(maxRatio, quarantinedAtNanos.size());
+        quarantined.keySet().retainAll(open);
+        meters.looked(maxRatio, quarantined.size());
         return dirtiest;
     }
 
@@ -327,9 +332,9 @@ public final class LogCleaner implements AutoCloseable {
             return false;
         }
         meters.failures.increment();
-        quarantinedAtNanos.put(
+        quarantined.put(
                 new Ownership(partition.id(), partition.leaderEpoch()),
-                parts.clock().nanoTime());
+                new Quarantine(parts.clock().nanoTime(), partition.rewriteCount()));
         LOG.error("Log compaction of {} failed; skipping the partition for one hour", partition.id(), cause);
         return false;
     }

@@ -30,6 +30,7 @@ public final class FreshetKeys {
     public static final String STORAGE_BLOCK_BYTES = "storage.block.bytes";
     public static final String STORAGE_DELETE_GRACE_MS = "storage.delete.grace.ms";
     public static final String STORAGE_ERASURE_DEADLINE_MS = "storage.erasure.deadline.ms";
+    public static final String STORAGE_AUDIT_REQUESTS_PER_SECOND = "storage.audit.requests.per.second";
     public static final String STORAGE_ORPHAN_GRACE_MS = "storage.orphan.grace.ms";
     public static final String STORAGE_COMPACTION_ENABLE = "storage.compaction.enable";
     public static final String STORAGE_COMPACTION_INTERVAL_MS = "storage.compaction.interval.ms";
@@ -131,6 +132,14 @@ public final class FreshetKeys {
                     LOW,
                     "The time, in milliseconds, within which objects that contain removed records are rewritten without"
                             + " them. It starts when the removal can no longer be undone. A shorter time causes more rewrites.")
+            .define(
+                    STORAGE_AUDIT_REQUESTS_PER_SECOND,
+                    DOUBLE,
+                    1.0,
+                    atLeast(0),
+                    LOW,
+                    "The average rate of object store requests with which each broker searches for missing and damaged objects."
+                            + " Half of them read up to about 1 MiB. 0 disables the search.")
             .define(
                     STORAGE_ORPHAN_GRACE_MS,
                     LONG,

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -85,6 +86,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         private final long endOffset;
         private final CompletableFuture<LoadSummary> done = new CompletableFuture<>();
         private int failures;
+        private boolean hasPassedGap;
         private long startedReplayMs = -1;
         private long recordCount;
         private long sizeBytes;
@@ -182,6 +184,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 sizeBytes += bytes.sizeBytes();
                 for (MutableRecordBatch batch :
                         MemoryRecords.readableRecords(bytes.view()).batches()) {
+                    hasPassedGap |= batch.baseOffset() > nextOffset;
                     replay(HeaderCountGuard.withoutExcess(batch));
                     nextOffset = batch.nextOffset();
                 }
@@ -223,7 +226,18 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                         log.id());
                 return;
             }
-            coordinator.replay(record.offset(), batch.producerId(), batch.producerEpoch(), parsed);
+            try {
+                coordinator.replay(record.offset(), batch.producerId(), batch.producerEpoch(), parsed);
+            } catch (IllegalStateException | ApiException e) {
+                if (!hasPassedGap) {
+                    throw e;
+                }
+                LOG.warn(
+                        "Skipping the record at offset {} of {}, because it depends on records that are no longer in the log: {}",
+                        record.offset(),
+                        log.id(),
+                        e.getMessage());
+            }
         }
     }
 }

@@ -2,26 +2,33 @@
 package io.freshet.cli.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.freshet.broker.peers.PeerRequest;
 import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
-import io.freshet.recovery.NodeStorage;
+import io.freshet.recovery.repair.RepairedCluster;
+import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.inspect.StorageResponses;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A client of the {@code /api/storage} endpoints of a running node. Blocks; used by one thread at a time. */
-final class NodeClient implements NodeStorage {
+final class NodeClient implements RepairedCluster {
     private static final int PAGE = 1000;
     private static final int IDS_PER_REQUEST = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -141,13 +148,56 @@ final class NodeClient implements NodeStorage {
         return states;
     }
 
+    @Override
+    public List<Long> damagedObjects() {
+        return get("/damaged", RepairRoutes.ObjectIds.class).objectIds();
+    }
+
+    @Override
+    public Map<Long, String> partitionNames() {
+        Map<Long, String> names = new HashMap<>();
+        for (String name : topicNames()) {
+            try {
+                topic(name)
+                        .partitions()
+                        .forEach(partition -> names.put(partition.streamId(), name + "-" + partition.partition()));
+            } catch (FreshetException e) {
+                if (e.kind() != ErrorKind.MISSING) {
+                    throw e;
+                }
+            }
+        }
+        return names;
+    }
+
+    @Override
+    public long reserveObjectId() {
+        return request("/api/storage/repairs/ids", Map.of(), RepairRoutes.ObjectIds.class)
+                .objectIds()
+                .get(0);
+    }
+
+    @Override
+    public RepairRoutes.Outcome commit(RepairRoutes.Repaired repaired) {
+        return request("/api/storage/repairs", repaired, RepairRoutes.Outcome.class);
+    }
+
     private <T> T get(String path, Class<T> type) {
         return request("/api/storage" + path, type);
     }
 
     private <T> T request(String path, Class<T> type) {
+        return request(path, null, type);
+    }
+
+    /** @param body null for a GET request */
+    private <T> T request(String path, @Nullable Object body, Class<T> type) {
         try {
-            NodeHttp.Response response = http.get(path, TIMEOUT);
+            NodeHttp.Response response = body == null
+                    ? http.get(path, TIMEOUT)
+                    : http.send(http.request(path, TIMEOUT)
+                            .header("Content-Type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(PeerRequest.encode(body))));
             if (response.status() != 200) {
                 throw http.unexpectedStatus(kindOf(response.status()), path, response);
             }
@@ -160,6 +210,7 @@ final class NodeClient implements NodeStorage {
     private static ErrorKind kindOf(int status) {
         return switch (status) {
             case 401, 403, 429 -> ErrorKind.DENIED;
+            case 400 -> ErrorKind.INVALID;
             case 404 -> ErrorKind.MISSING;
             case 503 -> ErrorKind.UNAVAILABLE;
             default -> ErrorKind.INTERNAL;

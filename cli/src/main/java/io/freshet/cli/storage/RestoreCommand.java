@@ -31,11 +31,12 @@ import picocli.CommandLine.Option;
         description = {
             "Restores a node's metadata directory from the metadata mirror in the object store, after the quorum was lost.",
             "Stop all controllers, run this command on each node in place of kafka-storage.sh format, and start the nodes.",
-            "With --from, it first copies a backup to the object store, which must be new."
+            "With --from, it first copies a backup to the object store, which must be new. The exit code is 3 if a damaged backup was restored with --accept-loss."
         },
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
     private static final int MAX_LISTED = 20;
+    private static final int RESTORED_WITH_LOSS = 3;
 
     @Mixin
     CommandOutput print;
@@ -72,7 +73,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-loss",
-            description = "Restore even if the mirror lacks the metadata of stored records, which are then discarded.")
+            description =
+                    "Restore even if the mirror lacks the metadata of stored records, which are then discarded, or if the backup lacks data objects.")
     boolean acceptLoss;
 
     @Option(
@@ -119,7 +121,7 @@ final class RestoreCommand implements Callable<Integer> {
         print.text("Next: restore the other nodes, and start each with bin/freshet-server-start.sh.");
         print.json(
                 backup == null ? result : new FromBackup(result.clusterId(), result.nodeId(), result.voters(), backup));
-        return 0;
+        return backup == null || backup.lost().isEmpty() ? 0 : RESTORED_WITH_LOSS;
     }
 
     /** The JSON output with {@code --from}. */
@@ -134,7 +136,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         OptionalLong atMs = at == null ? OptionalLong.empty() : OptionalLong.of(timeMs(at));
         try (ScratchDirectory scratch = ScratchDirectory.create()) {
-            return BackupRestore.run(server, from, atMs, scratch.path(), print::progress);
+            return BackupRestore.run(server, from, atMs, acceptLoss, scratch.path(), print::progress);
         }
     }
 
@@ -166,6 +168,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "Group offsets that were ahead of the restored log were moved back: %s.",
                     some(backup.clampedOffsets()));
         }
+        backup.lost().forEach(lost -> print.text("Lost, because the backup is damaged: %s", lost));
         backup.notes().forEach(print::text);
         print.text("Restart all clients, because offsets are reused.");
     }

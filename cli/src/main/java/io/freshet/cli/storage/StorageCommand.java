@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             BackupCommand.class,
             RestoreCommand.class,
             FsckCommand.class,
+            RepairCommand.class,
             MapCommand.class,
             DumpCommand.class,
             EndWalCommand.class,

@@ -10,9 +10,10 @@ import io.freshet.metadata.ObjectState;
 import io.freshet.metadata.mirror.MirrorCopy;
 import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.recovery.ObjectCopier;
+import io.freshet.recovery.ObjectCopier.Item;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
-import io.freshet.recovery.backup.ObjectCopier.Item;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
 import java.nio.file.Path;
@@ -49,6 +50,10 @@ public final class Backup implements AutoCloseable {
     private @Nullable MirrorCopy mirror;
     private @Nullable BackupContents contents;
     private List<String> lostObjects = List.of();
+
+    /** For each live object that the source lacks or has damaged, the number of consecutive passes that have seen that. */
+    private Map<String, Integer> unreadable = Map.of();
+
     private long loadedAtMs;
     private long auditedAtMs;
     private volatile long currentAsOfMs;
@@ -79,6 +84,15 @@ public final class Backup implements AutoCloseable {
         }
     }
 
+    /** Fails unless {@code store} is a backup of this cluster. Object IDs are unique only within a cluster. */
+    public static void requireOf(String clusterId, OpenStore store) {
+        if (BackupPoints.owner(store)
+                .filter(owner -> owner.clusterId().equals(clusterId))
+                .isEmpty()) {
+            throw invalid(store.describe() + " is not a backup of cluster " + clusterId + "; check --from");
+        }
+    }
+
     /** @param scratch a directory for a copy of the metadata */
     public static Backup open(String sourceUri, String targetUri, Path scratch, Clock clock) {
         return new Backup(sourceUri, targetUri, scratch.resolve("metadata"), clock);
@@ -91,7 +105,7 @@ public final class Backup implements AutoCloseable {
 
     /**
      * Writes a point for the end of the mirror, and deletes what has expired. After a failure, it can be called again. A damaged table
-     * does not prevent the point, but fails the round, so that the points with that table do not expire.
+     * or data object does not prevent the point, but fails the round, so that the complete points do not expire.
      */
     public Round run(Duration keep) {
         BackupPoints.Owner owner = requireOwner();
@@ -100,10 +114,7 @@ public final class Backup implements AutoCloseable {
             mirror = new MirrorCopy(new ObjectMirrorStore(source.writable()), owner.clusterId(), scratch);
         }
         MirrorCopy copy = mirror;
-        ObjectCopier copier = new ObjectCopier(source, target, threads, damage -> {
-            throw new FreshetException(
-                    ErrorKind.CORRUPT, damage + ". No point was written; run bin/freshet storage fsck --deep");
-        });
+        ObjectCopier copier = new ObjectCopier(source, target, threads);
         Map<String, Integer> problems = new HashMap<>();
         for (int pass = 1; ; pass++) {
             try {
@@ -192,7 +203,7 @@ public final class Backup implements AutoCloseable {
                 state,
                 page -> missing.addAll(
                         include(held, copier, page.stream().map(Item::of).toList())));
-        requireNone(missing, "");
+
         BackupTables.Copied tables = BackupTables.copy(
                 state,
                 source,
@@ -201,8 +212,10 @@ public final class Backup implements AutoCloseable {
             throw new FreshetException(ErrorKind.MISSING, "Cannot copy the tables " + tables.omitted());
         }
         boolean isAudited = audit(copy, state, startMs, isNew ? AUDIT_PERIOD_MS : IDLE_AUDIT_PERIOD_MS);
+        missing.addAll(lostObjects);
+        requireLasting(missing);
         // Last, because the segments of a failed round could belong to a history that the source abandons.
-        requireNone(include(held, copier, copy.keys().stream().map(Item::of).toList()), "");
+        requireNone(include(held, copier, copy.keys().stream().map(Item::of).toList()));
         if (isNew) {
             // A wrong clock at the source must not expire the earlier points.
             long timeMs = Math.min(summary.lastChangeMs(), clock.wallMs() + SourceAudit.COMMIT_DELAY_MS);
@@ -216,6 +229,13 @@ public final class Backup implements AutoCloseable {
                     walStores(state),
                     held.addTableFiles(tables.keys()));
             held.write(point);
+        }
+        if (!missing.isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    source.describe() + " lacks objects or has damaged ones, such as " + missing.get(0)
+                            + ". The newest point has everything else, and no point expires meanwhile. Check the bucket's lifecycle rules,"
+                            + " and run bin/freshet storage repair --from with this backup");
         }
         tables.requireComplete();
         currentAsOfMs = Math.max(currentAsOfMs, held.newest().orElseThrow().timeMs());
@@ -269,16 +289,26 @@ public final class Backup implements AutoCloseable {
                     .dropWhile(key -> source.stat(key).isPresent())
                     .toList();
         }
-        requireNone(lostObjects, ". The backup holds it under the same key");
+
         return isDue;
     }
 
-    private void requireNone(List<String> missing, String hint) {
+    /** Fails for an object that the cluster may just have replaced. */
+    private void requireLasting(List<String> missing) {
+        Map<String, Integer> passes = new HashMap<>();
+        missing.forEach(key -> passes.put(key, unreadable.getOrDefault(key, 0) + 1));
+        unreadable = passes;
+        requireNone(missing.stream()
+                .filter(key -> passes.getOrDefault(key, 0) < MAX_PASSES_PER_PROBLEM)
+                .toList());
+    }
+
+    private void requireNone(List<String> missing) {
         if (!missing.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.MISSING,
                     source.describe() + " lacks objects that its metadata mirror refers to, such as " + missing.get(0)
-                            + hint + ". No point was written. Check the bucket's lifecycle rules and that the mirror is"
+                            + ". No point was written. Check the bucket's lifecycle rules and that the mirror is"
                             + " not stalled; then restore the objects, or restore the cluster from the backup");
         }
     }

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.mirror.MirrorKeys;
+import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
 import io.freshet.server.quorum.ObjectMirrorStore;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery.backup;
 
+import io.freshet.recovery.repair.LostRecords;
 import java.util.List;
 import java.util.Map;
 
@@ -10,6 +11,7 @@ import java.util.Map;
  * @param endOffsets by {@code topic-partition}: the records below this offset are restored, and all later ones are missing
  * @param openTransactions the partitions with a transaction that has no marker
  * @param notes further sentences for the operator
+ * @param lost the records of objects that were missing or damaged in the backup
  */
 public record BackupReport(
         BackupPoint point,
@@ -19,7 +21,12 @@ public record BackupReport(
         Map<String, Long> endOffsets,
         List<String> openTransactions,
         List<ClampedOffset> clampedOffsets,
-        List<String> notes) {
+        List<String> notes,
+        List<LostRecords> lost) {
+    public BackupReport {
+        lost = lost == null ? List.of() : lost; // absent from the report of an earlier version
+    }
+
     /**
      * A group's position that was beyond the end of the restored partition.
      *

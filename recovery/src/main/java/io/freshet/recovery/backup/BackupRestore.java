@@ -14,10 +14,11 @@ import io.freshet.common.stream.StoreMark;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.mirror.MirrorCopy;
 import io.freshet.metadata.mirror.MirroredState;
+import io.freshet.recovery.ObjectCopier;
+import io.freshet.recovery.ObjectCopier.Item;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.OtherStores;
 import io.freshet.recovery.ParallelReads;
-import io.freshet.recovery.backup.ObjectCopier.Item;
 import io.freshet.server.quorum.ObjectMirrorStore;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -67,7 +68,12 @@ public final class BackupRestore {
      * @param scratch a directory for a copy of the metadata
      */
     public static BackupReport run(
-            ServerConfig config, String backupUri, OptionalLong atMs, Path scratch, Consumer<String> progress) {
+            ServerConfig config,
+            String backupUri,
+            OptionalLong atMs,
+            boolean acceptsLoss,
+            Path scratch,
+            Consumer<String> progress) {
         requireApart(config, StoreLocation.of(backupUri), "the backup");
         try (OpenStore backup = OpenStore.open(backupUri);
                 OpenStore target = OpenStore.open(config.storageUri());
@@ -75,7 +81,7 @@ public final class BackupRestore {
             BackupRestore restore = new BackupRestore(config, backup, target, threads, progress);
             Plan plan = restore.plan(atMs);
             if (target.stat(StoreOwner.KEY).isEmpty()) {
-                restore.fill(plan, scratch.resolve("metadata"));
+                restore.fill(plan, acceptsLoss, scratch);
             }
             return Documents.read(target, REPORT_KEY, BackupReport.class)
                     .orElseThrow(() -> invalid(target.describe() + " was claimed by a cluster before the restore"
@@ -149,24 +155,34 @@ public final class BackupRestore {
         });
     }
 
-    private void fill(Plan plan, Path scratch) {
+    private void fill(Plan plan, boolean acceptsLoss, Path scratch) {
         BackupPoint point = plan.point();
         progress.accept("Copying the point " + point.time() + " to " + target.describe());
-        try (MirrorCopy mirror = new MirrorCopy(new ObjectMirrorStore(backup.writable()), point.clusterId(), scratch)) {
+        try (MirrorCopy mirror = new MirrorCopy(
+                new ObjectMirrorStore(backup.writable()), point.clusterId(), scratch.resolve("metadata"))) {
             MirroredState state = mirror.readTo(point.endOffset());
             if (state.summary().endOffset() != point.endOffset()) {
                 throw incomplete(point, "the last mirror segment");
             }
-            copy(plan, mirror, state);
+            List<String> damaged = copy(plan, mirror, state);
+            SalvagedPoint salvaged = new SalvagedPoint(state, backup, damaged);
+            if (!acceptsLoss && !salvaged.lost().isEmpty()) {
+                salvaged.lost().forEach(lost -> progress.accept("Not in the backup: " + lost));
+                throw invalid("The backup in " + backup.describe() + " lacks " + damaged.get(0)
+                        + " or has a damaged copy. Add --accept-loss to restore everything but the listed offsets,"
+                        + " or restore an earlier point into an empty store");
+            }
+            List<ApiMessageAndVersion> replacements = salvaged.write(target, scratch, point.timeMs());
 
-            RestoredLogs logs = new RestoredLogs(state, target, threads);
-            OffsetClamps clamps = OffsetClamps.write(logs, state.nextObjectId(), point.timeMs());
+            RestoredLogs logs = new RestoredLogs(state, target, threads, salvaged);
+            OffsetClamps clamps = OffsetClamps.write(logs, state.nextObjectId() + replacements.size(), point.timeMs());
             BackupTables.Restored tables =
                     BackupTables.restore(state, point.source().location(), target);
             StoreMark mark = new StoreMark(plan.storeId(), 0);
             List<ApiMessageAndVersion> records = new ArrayList<>(Detachment.records(state, mark));
             UndoRenewal undo = UndoRenewal.of(state, config, Clock.system().wallMs());
             records.addAll(undo.records());
+            records.addAll(replacements);
             records.addAll(clamps.records());
             records.addAll(tables.records());
             List<String> notes = new ArrayList<>(Detachment.notes(state));
@@ -182,23 +198,21 @@ public final class BackupRestore {
                     logs.endOffsets(),
                     logs.withOpenTransactions(),
                     clamps.offsets(),
-                    notes);
+                    notes,
+                    salvaged.lost());
             Documents.create(target, REPORT_KEY, Documents.encode(report));
             mirror.complete(new ObjectMirrorStore(target.writable()), plan.clusterId(), records);
             Documents.create(target, StoreOwner.KEY, new StoreOwner(plan.clusterId(), 0, mark).encode());
         }
     }
 
-    private void copy(Plan plan, MirrorCopy mirror, MirroredState state) {
+    /** Returns the data objects that are missing or damaged in the backup. */
+    private List<String> copy(Plan plan, MirrorCopy mirror, MirroredState state) {
         BackupPoint point = plan.point();
-        ObjectCopier copier = new ObjectCopier(
-                backup,
-                target,
-                threads,
-                damage -> progress.accept("Warning: " + damage
-                        + ". It was copied anyway; run bin/freshet storage fsck --deep in the restored cluster."));
+        ObjectCopier copier = new ObjectCopier(backup, target, threads);
+        List<String> damaged = new ArrayList<>();
         SourceAudit.forEachLivePage(state, page -> {
-            require(point, copyAbsent(copier, page.stream().map(Item::of).toList()));
+            damaged.addAll(copyAbsent(copier, page.stream().map(Item::of).toList()));
             progress.accept("Copied " + copier.objects() + " objects, " + copier.bytes() + " bytes");
         });
         copyAbsent(copier, OptionalObjects.of(state, backup, List.of()));
@@ -211,6 +225,7 @@ public final class BackupRestore {
                 .map(key -> new Item(key, mirror.keyIn(plan.clusterId(), key), ObjectCopier.ANY_SIZE))
                 .toList();
         require(point, copyAbsent(copier, segments));
+        return damaged;
     }
 
     /** Returns the keys that the backup lacks. */

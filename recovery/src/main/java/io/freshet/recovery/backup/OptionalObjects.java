@@ -4,6 +4,7 @@ package io.freshet.recovery.backup;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.RegistryObjects;
 import io.freshet.metadata.mirror.MirroredState;
+import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
 import java.util.List;
 import java.util.Set;

@@ -38,8 +38,10 @@ final class RestoredLogs {
     private final MirroredState state;
     private final OpenStore store;
     private final ParallelReads reads;
+    private final SalvagedPoint salvaged;
 
-    RestoredLogs(MirroredState state, OpenStore store, ParallelReads reads) {
+    RestoredLogs(MirroredState state, OpenStore store, ParallelReads reads, SalvagedPoint salvaged) {
+        this.salvaged = salvaged;
         this.state = state;
         this.store = store;
         this.reads = reads;
@@ -104,7 +106,8 @@ final class RestoredLogs {
 
     Optional<StreamSegment> lastSegment(long streamId) {
         return state.manifests().segments(streamId, Math.max(0, state.endOffset(streamId) - 1), 1).stream()
-                .findFirst();
+                .findFirst()
+                .map(salvaged::current);
     }
 
     SegmentCheckpoint checkpoint(StreamSegment segment) {
@@ -124,7 +127,10 @@ final class RestoredLogs {
     void forEachBatch(long streamId, Consumer<RecordBatch> visitor) {
         List<StreamSegment> page = state.manifests().segments(streamId, 0, PAGE);
         while (!page.isEmpty()) {
-            reads.forEach(page, this::blocks, blocks -> blocks.forEach(block -> block.visit(visitor)));
+            reads.forEach(
+                    page,
+                    row -> blocks(salvaged.current(row)),
+                    blocks -> blocks.forEach(block -> block.visit(visitor)));
             page = state.manifests()
                     .segments(streamId, page.get(page.size() - 1).endOffset(), PAGE);
         }

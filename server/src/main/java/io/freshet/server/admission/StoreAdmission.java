@@ -201,8 +201,8 @@ public final class StoreAdmission {
 
     private FreshetException behind(MetadataNode metadata, String clusterId, Found found) {
         List<String> partitions = PartitionsOfObjects.names(metadata, found.missing);
-        boolean canDoWithout = partitions.isEmpty() && metadata.keepsEverything();
-        return rejection.behind(clusterId, found.objects, found.missing, partitions, canDoWithout);
+
+        return rejection.behind(clusterId, found.objects, found.missing, partitions);
     }
 
     private StoreMark inherit(String clusterId) {

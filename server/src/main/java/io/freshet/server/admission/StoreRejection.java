@@ -67,23 +67,15 @@ record StoreRejection(String uri, String store) {
      * @param partitions those whose last records are missing: they cannot be opened; empty if that is not known
      * @param canDoWithout whether all partitions can be opened without what is missing
      */
-    FreshetException behind(
-            String clusterId,
-            List<LiveObject> lookedUp,
-            List<Long> missing,
-            List<String> partitions,
-            boolean canDoWithout) {
+    FreshetException behind(String clusterId, List<LiveObject> lookedUp, List<Long> missing, List<String> partitions) {
         String concerned = partitions.isEmpty()
                 ? ""
                 : ", which contain the latest records of " + partitions.size() + " partitions: "
                         + String.join(", ", partitions.subList(0, Math.min(NAMED_PARTITIONS, partitions.size())))
                         + (partitions.size() > NAMED_PARTITIONS ? ", …" : "");
-        String wayOut = canDoWithout
-                ? "continue without them: " + claim(clusterId) + " --accept-loss "
-                        + lookedUp.get(lookedUp.size() - 1).objectId()
-                : "create a new cluster from the remaining data: bin/freshet storage fsck "
-                        + "--rebuild --accept-loss --bucket '"
-                        + uri + "' --data NEW_DIRECTORY";
+        String wayOut =
+                "allow the start with this command, and then run bin/freshet storage repair: " + claim(clusterId)
+                        + " --accept-loss " + lookedUp.get(lookedUp.size() - 1).objectId();
         return rejected(
                 "The object store " + store + " does not match the metadata of cluster " + clusterId + ": of the "
                         + lookedUp.size() + " newest objects that the metadata references, " + missing.size()
@@ -91,7 +83,8 @@ record StoreRejection(String uri, String store) {
                         + missing + concerned
                         + "). The volume may not be mounted, or this may be a different bucket or an older "
                         + "copy. Restore the object store that contains these objects; nothing was written "
-                        + "to this one. If they are permanently lost, "
+                        + "to this one. If only an older copy is left, use bin/freshet storage"
+                        + " fsck --rebuild --accept-loss. If only these objects are lost, "
                         + wayOut);
     }
 

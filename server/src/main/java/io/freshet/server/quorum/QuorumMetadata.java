@@ -19,13 +19,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.internals.Topic;
 
 /**
  * The quorum as storage sees it: the port of the storage module on a metadata node. What the node does not keep it asks from the
  * leader, where the port allows that.
  */
-public record QuorumMetadata(MetadataNode node) implements StreamMetadata {
+public record QuorumMetadata(MetadataNode node, LongConsumer unreadable) implements StreamMetadata {
+    public QuorumMetadata(MetadataNode node) {
+        this(node, objectId -> {});
+    }
+
+    @Override
+    public void reportUnreadable(long objectId) {
+        unreadable.accept(objectId);
+    }
+
     @Override
     public Optional<StreamState> stream(long streamId) {
         return node.manifests().stream(streamId);

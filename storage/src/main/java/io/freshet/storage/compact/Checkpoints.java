@@ -21,13 +21,20 @@ final class Checkpoints {
         List<AbortedTransaction> aborted = new ArrayList<>();
         List<EpochStart> epochs = new ArrayList<>();
         List<StateBlock> chain = new ArrayList<>();
+        long startOffset = 0;
         for (SegmentCheckpoint checkpoint : ordered) {
             List<StateBlock> blocks = checkpoint.stateBlocks();
             long baseOffset = blocks.isEmpty() ? 0 : blocks.get(0).baseOffset();
             // No later block can have a base that a newer block has replaced.
             chain.removeIf(older -> older.endOffset() > baseOffset);
             chain.addAll(blocks);
-            aborted.addAll(checkpoint.abortedTransactions());
+            for (AbortedTransaction transaction : checkpoint.abortedTransactions()) {
+                // A trailer can repeat an entry of its predecessor, whose marker may be gone.
+                if (transaction.lastOffset() >= startOffset) {
+                    aborted.add(transaction);
+                }
+            }
+            startOffset = checkpoint.endOffset();
             epochs = continued(epochs, checkpoint.epochStarts());
         }
         return new SegmentCheckpoint(last.endOffset(), epochs, last.producerState(), aborted, chain);

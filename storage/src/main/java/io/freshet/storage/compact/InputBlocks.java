@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,8 @@ final class InputBlocks {
     private static final int MAX_REQUEST_BYTES = 8 << 20;
 
     /** Where inputs are read from. */
-    record Source(ObjectStore store, IndexCache indexes, ReadThrottle pace, Executor executor) {}
+    record Source(
+            ObjectStore store, IndexCache indexes, ReadThrottle pace, Executor executor, LongConsumer unreadable) {}
 
     private static final class Block {
         private final long objectId;
@@ -76,12 +78,17 @@ final class InputBlocks {
         return failedObjectId;
     }
 
+    private void failed(long objectId) {
+        failedObjectId = objectId;
+        source.unreadable.accept(objectId);
+    }
+
     /** Loads state blocks of the inputs. Call it after the last window, whose memory they use. */
     CompletableFuture<List<StateBlock.Loaded>> loadStateBlocks(List<StateBlock> stored) {
         long sizeBytes = stored.stream().mapToLong(StateBlock::sizeBytes).sum();
         return source.pace
                 .acquire(sizeBytes)
-                .thenCompose(turn -> new StateBlockReader(source.store, id -> failedObjectId = id).load(stored));
+                .thenCompose(turn -> new StateBlockReader(source.store, this::failed).load(stored));
     }
 
     /** Whether the next step needs no {@link #advance}. */
@@ -119,7 +126,7 @@ final class InputBlocks {
             BlockHeader.verify(block.objectId, block.number, block.entry, bytes);
             reader.accept(bytes.position(ObjectFormat.BLOCK_HEADER_BYTES));
         } catch (FreshetException e) {
-            failedObjectId = block.objectId;
+            failed(block.objectId);
             throw e;
         }
         takenOfWindowBytes += block.entry.sizeBytes();
@@ -132,7 +139,7 @@ final class InputBlocks {
     /** Opens the inputs, or waits for the next window. Fails with MISSING, CORRUPT or as the store does. */
     CompletableFuture<Void> advance() {
         if (inputs.isEmpty()) {
-            return new InputIndexes(rewrite, source.indexes, source.executor, id -> failedObjectId = id)
+            return new InputIndexes(rewrite, source.indexes, source.executor, this::failed)
                     .open(windowBytes)
                     .thenAccept(this::opened);
         }
@@ -195,7 +202,7 @@ final class InputBlocks {
                 .thenCompose(nothing -> source.store.read(ObjectKeys.dataKey(first.objectId), position, range))
                 .whenComplete((nothing, error) -> {
                     if (error != null) {
-                        failedObjectId = first.objectId;
+                        failed(first.objectId);
                         return;
                     }
                     for (Block block : request) {

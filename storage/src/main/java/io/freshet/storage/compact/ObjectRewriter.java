@@ -48,7 +48,8 @@ final class ObjectRewriter implements AutoCloseable {
                 parts.clock(),
                 parts.scheduler(),
                 () -> parts.isPaused().getAsBoolean() && !closed);
-        this.source = new InputBlocks.Source(parts.objectStore(), indexes, pace, parts.executor());
+        this.source = new InputBlocks.Source(
+                parts.objectStore(), indexes, pace, parts.executor(), parts.metadata()::reportUnreadable);
     }
 
     ReadThrottle pace() {

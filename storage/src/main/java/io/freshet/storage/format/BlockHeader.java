@@ -9,7 +9,7 @@ public final class BlockHeader {
 
     private BlockHeader() {}
 
-    static void put(ByteBuffer target, BlockEntry entry) {
+    public static void put(ByteBuffer target, BlockEntry entry) {
         int start = target.position();
         target.putInt(ObjectFormat.BLOCK_MAGIC)
                 .putInt(entry.dataBytes())

@@ -90,6 +90,6 @@ public final class ObjectFormat {
         return new FreshetException(
                 ErrorKind.CORRUPT,
                 "Object " + objectId + ": " + where
-                        + ". Keep the object, check the store, and run fsck to see which records it contains");
+                        + ". Keep the object, check the store, and run bin/freshet storage repair to see which records it contains");
     }
 }

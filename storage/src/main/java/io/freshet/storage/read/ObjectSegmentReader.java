@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     private final LongPredicate isInternal;
     private final int blockTargetBytes;
     private final @Nullable CatchUpThrottle pace;
+    private LongConsumer unreadable = objectId -> {};
 
     /** Reads as fast as it can; see the other constructor. */
     public ObjectSegmentReader(IndexCache indexes, BlockCache ownedBlocks, Clock clock, long maxReadAheadBytes) {
@@ -112,8 +115,24 @@ public final class ObjectSegmentReader implements SegmentReader {
         return read.whenComplete((got, error) -> pace.taken(room, got == null ? 0 : got.sizeBytes()));
     }
 
+    /** Sets the receiver of objects that are missing or corrupt. Call it before the first read. */
+    public void onUnreadable(LongConsumer receiver) {
+        unreadable = receiver;
+    }
+
+    private <T> CompletableFuture<T> withIndex(
+            StreamSegment segment, Function<ObjectIndex, CompletableFuture<T>> read) {
+        return indexes.open(segment.objectId(), segment.streamId())
+                .thenCompose(read)
+                .whenComplete((result, error) -> {
+                    if (error != null && FreshetException.of(error).kind().isDamage()) {
+                        unreadable.accept(segment.objectId());
+                    }
+                });
+    }
+
     private CompletableFuture<StreamRead> read(StreamSegment segment, ReadRequest request) {
-        return indexes.open(segment.objectId(), segment.streamId()).thenCompose(index -> {
+        return withIndex(segment, index -> {
             SegmentTrailer trailer = index.requireSegment(segment.streamId(), segment.startOffset());
             return new SegmentRead(blocks, readAhead, index, trailer, request).start();
         });
@@ -148,7 +167,7 @@ public final class ObjectSegmentReader implements SegmentReader {
     @Override
     public CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(
             StreamSegment segment, long fromOffset, long timestampMs) {
-        return indexes.open(segment.objectId(), segment.streamId()).thenCompose(index -> {
+        return withIndex(segment, index -> {
             SegmentTrailer trailer = index.requireSegment(segment.streamId(), segment.startOffset());
             int block = index.blockAt(trailer, fromOffset);
             return firstBatch(index, trailer, block, fromOffset, timestampMs);
@@ -191,9 +210,11 @@ public final class ObjectSegmentReader implements SegmentReader {
 
     @Override
     public CompletableFuture<SegmentCheckpoint> checkpoint(StreamSegment segment) {
-        return indexes.open(segment.objectId(), segment.streamId())
-                .thenApply(index -> index.requireSegment(segment.streamId(), segment.startOffset())
-                        .checkpoint());
+        return withIndex(
+                segment,
+                index -> CompletableFuture.completedFuture(
+                        index.requireSegment(segment.streamId(), segment.startOffset())
+                                .checkpoint()));
     }
 
     @Override

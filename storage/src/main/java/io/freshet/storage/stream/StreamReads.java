@@ -146,6 +146,9 @@ final class StreamReads {
                         return orNextSegment(read, segment, maxBytes, endOffset, minOneBatch);
                     }
                     FreshetException cause = FreshetException.of(error);
+                    if (cause.kind() == ErrorKind.CORRUPT) {
+                        segments.forget(); // a repair replaces the segment
+                    }
                     if (cause.kind() != ErrorKind.MISSING || reloads >= ManifestRetry.MAX_RELOADS) {
                         return CompletableFuture.<StreamRead>failedFuture(cause);
                     }

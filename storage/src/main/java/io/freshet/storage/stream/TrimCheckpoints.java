@@ -47,7 +47,7 @@ public final class TrimCheckpoints {
         this.store = parts.objectStore();
         this.metadata = parts.metadata();
         this.reader = parts.segmentReader();
-        this.stateBlocks = new StateBlockReader(store);
+        this.stateBlocks = new StateBlockReader(store, metadata::reportUnreadable);
         this.brokerId = parts.brokerId();
     }
 

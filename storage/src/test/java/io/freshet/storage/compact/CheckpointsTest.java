@@ -46,4 +46,13 @@ class CheckpointsTest {
         SegmentCheckpoint only = checkpoint(10, List.of(new EpochStart(1, 0)), 1, List.of());
         assertThat(Checkpoints.merged(List.of(only))).isSameAs(only);
     }
+
+    @Test
+    void dropsTheRepeatedEntryOfARemovedMarker() {
+        SegmentCheckpoint merged = Checkpoints.merged(List.of(
+                checkpoint(10, List.of(), 1, List.of()),
+                checkpoint(20, List.of(), 2, List.of(new AbortedTransaction(1, 0, 5, 6)))));
+
+        assertThat(merged.abortedTransactions()).isEmpty();
+    }
 }

@@ -37,6 +37,14 @@ final class MeterChecks {
                     "The voters' disks limit the replicated WAL of broker %s: %s of its 3 stores are saturated",
                     "Move the busiest topics to the S3 WAL, or give the voters faster disks. More brokers do not help"),
             new Limit(
+                    "damage",
+                    BAD,
+                    "freshet.storage.damaged.objects",
+                    0,
+                    "",
+                    "Broker %s has found %s missing or damaged data object%s",
+                    "bin/freshet storage repair lists the affected records and repairs them"),
+            new Limit(
                     "wal_full",
                     NOTE,
                     "freshet.storage.wal.used",

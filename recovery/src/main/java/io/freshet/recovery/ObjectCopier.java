@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.recovery.backup;
+package io.freshet.recovery;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -7,57 +7,53 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ChunkSource;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.recovery.OpenStore;
-import io.freshet.recovery.ParallelReads;
+import io.freshet.storage.inspect.ObjectCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /** Copies objects between two stores, several at a time and large ones in chunks. Used by one thread. */
-final class ObjectCopier {
-    static final long ANY_SIZE = -1;
+public final class ObjectCopier {
+    public static final long ANY_SIZE = -1;
 
     /** Each copy holds up to {@link ChunkSource#HELD_PARTS} parts and one chunk in memory. */
-    static final int THREADS = 8;
+    public static final int THREADS = 8;
 
     private static final int CHUNK_BYTES = 4 << 20;
 
     private final OpenStore from;
     private final OpenStore to;
     private final ParallelReads threads;
-    private final Consumer<String> onDamage;
+
     private long objects;
     private long bytes;
 
     /** @param sizeBytes the size that the object must have, or {@link #ANY_SIZE} */
-    record Item(String key, String targetKey, long sizeBytes) {
-        static Item of(String key) {
+    public record Item(String key, String targetKey, long sizeBytes) {
+        public static Item of(String key) {
             return new Item(key, key, ANY_SIZE);
         }
 
-        static Item of(LiveObject object) {
+        public static Item of(LiveObject object) {
             String key = ObjectKeys.dataKey(object.objectId());
             return new Item(key, key, object.sizeBytes());
         }
     }
 
-    /** @param sizeBytes −1 if the object does not exist */
+    /** @param sizeBytes −1 if the object was not copied */
     private record Copied(Item item, long sizeBytes) {}
 
-    /** @param onDamage called on any thread for a data object with a wrong checksum, which is copied unless the call throws */
-    ObjectCopier(OpenStore from, OpenStore to, ParallelReads threads, Consumer<String> onDamage) {
-        this.onDamage = onDamage;
+    public ObjectCopier(OpenStore from, OpenStore to, ParallelReads threads) {
         this.from = from;
         this.to = to;
         this.threads = threads;
     }
 
-    /** Reports each object with its size once it is durable, and returns the keys of those that do not exist. */
-    List<String> copy(List<Item> items, BiConsumer<String, Long> onCopied) {
+    /** Reports each object with its size once it is durable, and returns the keys of those that do not exist or are damaged data objects. */
+    public List<String> copy(List<Item> items, BiConsumer<String, Long> onCopied) {
         List<String> missing = new ArrayList<>();
         threads.forEach(items, item -> new Copied(item, copy(item)), copied -> {
             if (copied.sizeBytes < 0) {
@@ -71,24 +67,18 @@ final class ObjectCopier {
         return missing;
     }
 
-    long objects() {
+    public long objects() {
         return objects;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     private long copy(Item item) {
         long sizeBytes = from.stat(item.key).map(ObjectStat::sizeBytes).orElse(-1L);
-        if (sizeBytes < 0) {
+        if (sizeBytes < 0 || (item.sizeBytes != ANY_SIZE && item.sizeBytes != sizeBytes)) {
             return -1;
-        }
-        if (item.sizeBytes != ANY_SIZE && item.sizeBytes != sizeBytes) {
-            throw new FreshetException(
-                    ErrorKind.CORRUPT,
-                    "Object " + item.key + " in " + from.describe() + " has " + sizeBytes + " bytes instead of "
-                            + item.sizeBytes + "; restore the object");
         }
         try {
             Chunks chunks = new Chunks(item.key, sizeBytes);
@@ -100,11 +90,19 @@ final class ObjectCopier {
                     .join();
             return sizeBytes;
         } catch (CompletionException | FreshetException e) {
-            if (from.stat(item.key).isEmpty()) {
+            if (from.stat(item.key).isEmpty()
+                    || (FreshetException.of(e).kind() == ErrorKind.CORRUPT && isDamaged(item.key, sizeBytes))) {
                 return -1;
             }
             throw FreshetException.of(e);
         }
+    }
+
+    private boolean isDamaged(String key, long sizeBytes) {
+        long id = ObjectKeys.objectId(key);
+        return id >= 0
+                && ObjectCheck.damage(new LiveObject(id, sizeBytes, 0), from.bytes(key), true)
+                        .isPresent();
     }
 
     private final class Chunks implements ChunkSource {
@@ -116,7 +114,7 @@ final class ObjectCopier {
         Chunks(String key, long sizeBytes) {
             this.key = key;
             this.sizeBytes = sizeBytes;
-            this.checksums = new BlockChecksums(from, key, sizeBytes, onDamage);
+            this.checksums = new BlockChecksums(from, key, sizeBytes);
         }
 
         @Override

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cli.storage;
+
+import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.output.CommandOutput;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.backup.Backup;
+import io.freshet.recovery.repair.Repair;
+import io.freshet.server.inspect.StorageResponses;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code freshet storage repair}: replaces the lost and damaged data objects of a running cluster. */
+@Command(
+        name = "repair",
+        description = {
+            "Lists the lost and damaged data objects of a running cluster, and the offsets that cannot be recovered from them.",
+            "It changes nothing without --from or --accept-loss. Exit codes: 0 no damage remains, 1 damage remains, 2 could not run."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class RepairCommand implements Callable<Integer> {
+    private static final int COULD_NOT_RUN = 2;
+
+    @Mixin
+    CommandOutput print;
+
+    @Mixin
+    StoreOption storeOption;
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            defaultValue = "localhost:8080",
+            description = "The HTTP listener of a broker (default: ${DEFAULT-VALUE}).")
+    String http;
+
+    @Mixin
+    HttpAuthenticationOptions authentication;
+
+    @Option(names = "--from", paramLabel = "URI", description = "Copy the objects back from this backup.")
+    @Nullable
+    String from;
+
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "Keep what is intact of the other objects, and permanently leave a gap at the listed offsets.")
+    boolean acceptLoss;
+
+    @Option(
+            names = "--deep",
+            description =
+                    "Read all objects. By default, only the size is checked of those that no broker has reported.")
+    boolean deep;
+
+    @SuppressWarnings("NullAway.Init")
+    RepairCommand() {}
+
+    @Override
+    public Integer call() {
+        try {
+            Repair.Report report = repair();
+            describe(report);
+            print.json(report);
+            return report.repaired() ? 0 : 1;
+        } catch (FreshetException e) {
+            if (e.kind() == ErrorKind.INTERNAL) {
+                throw e;
+            }
+            print.progress("freshet: " + e.getMessage());
+            return COULD_NOT_RUN;
+        }
+    }
+
+    private Repair.Report repair() {
+        NodeClient node = new NodeClient(http, authentication);
+        StorageResponses.Overview overview = node.overview();
+        try (OpenStore store = OpenStore.open(storeOption.uri().orElse(overview.storageUri()));
+                OpenStore backup = from == null ? null : OpenStore.open(from);
+                ScratchDirectory scratch = ScratchDirectory.create()) {
+            if (backup != null) {
+                Backup.requireOf(overview.clusterId(), backup);
+            }
+            return new Repair(
+                            node,
+                            store,
+                            new Repair.Options(Optional.ofNullable(backup), acceptLoss, deep, scratch.path()))
+                    .run(overview.clusterId(), all -> all.forEach(lost -> print.progress("Discarding " + lost)));
+        }
+    }
+
+    private void describe(Repair.Report report) {
+        report.objects()
+                .forEach(object -> print.text(
+                        "%s: %s%s",
+                        object.key(), object.damage(), object.copiedBack() ? "; copied back from the backup" : ""));
+        report.lost().forEach(lost -> print.text("%s %s", report.repaired() ? "Lost" : "Unreadable", lost));
+        if (report.objects().isEmpty()) {
+            print.text(
+                    deep
+                            ? "All data objects are intact."
+                            : "No damage was found. --deep also verifies the contents of all objects.");
+        } else if (report.repaired()) {
+            print.text(
+                    report.lost().isEmpty()
+                            ? "Repaired. No record was lost."
+                            : "Repaired. Readers skip the lost offsets.");
+        } else if (report.lost().isEmpty()) {
+            print.text("All their records are intact, so --accept-loss repairs them without a loss.");
+        } else {
+            print.text(
+                    "%s, or leave a gap at these offsets with --accept-loss.",
+                    from == null
+                            ? "Copy the objects back with --from BACKUP"
+                            : "The backup has no intact copy. Restore one from elsewhere");
+        }
+    }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.recovery.repair;
+
+import io.freshet.recovery.NodeStorage;
+import io.freshet.server.damage.RepairRoutes;
+import java.util.List;
+import java.util.Map;
+
+/** What a repair needs from a running cluster. Each call blocks. */
+public interface RepairedCluster extends NodeStorage {
+    /** The objects that brokers have found to be damaged. */
+    List<Long> damagedObjects();
+
+    /** {@code topic-partition} by stream ID, for the topics that the user can describe. */
+    Map<Long, String> partitionNames();
+
+    long reserveObjectId();
+
+    RepairRoutes.Outcome commit(RepairRoutes.Repaired repaired);
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.damage;
+
+import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.http.HttpCall;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
+import io.freshet.broker.partition.Partition;
+import io.freshet.broker.peers.PeerRequest;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.SegmentReplacement;
+import io.freshet.common.stream.StreamSegment;
+import io.freshet.storage.cache.IndexCache;
+import io.freshet.storage.format.SegmentTrailer;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** The endpoints of {@code freshet storage repair}. The command writes the objects, and a broker commits them. */
+public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
+    private static final String DAMAGED = "damaged-objects";
+    private static final String REPAIRED = "repaired-streams";
+    private static final int INDEX_BYTES = 8 << 20;
+    private static final int TAIL_HINT_BYTES = 128 << 10;
+    private static final Permission ALTER =
+            Permission.ofHead(call -> call.writer().requireCluster(AclOperation.ALTER));
+
+    public record ObjectIds(List<Long> objectIds) {}
+
+    /** @param objectId holds a replacement for each of the segments; 0 if their own objects were copied back */
+    public record Repaired(long objectId, List<StreamSegment> segments) {}
+
+    /** @param changedStreams those whose segments were not replaced, because they had changed */
+    public record Outcome(Set<Long> changedStreams) {}
+
+    public void register() {
+        context.endpoints()
+                .peerRequests()
+                .add(DAMAGED, request -> CompletableFuture.completedFuture(new ObjectIds(audit.damagedIds())));
+        context.endpoints().peerRequests().add(REPAIRED, this::refresh);
+        HttpRoutes routes = context.endpoints().http();
+        routes.get(
+                "/api/storage/damaged",
+                Permission.DESCRIBE_CLUSTER,
+                HttpRoutes.jsonOn(Runnable::run, call -> damaged()));
+        routes.post(
+                "/api/storage/repairs/ids",
+                ALTER,
+                HttpRoutes.jsonOn(
+                        Runnable::run,
+                        call -> context.metadata()
+                                .controller()
+                                .reserveObjectIds(1)
+                                .thenApply(ids -> new ObjectIds(List.of(ids.first())))));
+        routes.withBodyLimit(4 << 20)
+                .post("/api/storage/repairs", ALTER, HttpRoutes.jsonOn(Runnable::run, this::repair));
+    }
+
+    private CompletableFuture<ObjectIds> damaged() {
+        return context.cluster()
+                .peers()
+                .queryAll(PeerRequest.about(DAMAGED), ObjectIds.class)
+                .thenApply(responses -> new ObjectIds(responses.byBroker().values().stream()
+                        .flatMap(found -> found.objectIds.stream())
+                        .distinct()
+                        .toList()));
+    }
+
+    private CompletableFuture<Outcome> repair(HttpCall call) {
+        Repaired repaired = PeerRequest.decode(ByteBuffer.wrap(call.request().body()), Repaired.class);
+        if (repaired == null
+                || repaired.segments == null
+                || repaired.segments.isEmpty()
+                || repaired.segments.contains(null)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "The request has no valid segments; use bin/freshet storage repair");
+        }
+        Map<String, String> ends = new HashMap<>();
+        repaired.segments.forEach(
+                segment -> ends.put(Long.toString(segment.streamId()), Long.toString(segment.endOffset())));
+        CompletableFuture<Set<Long>> changed =
+                repaired.objectId == 0 ? CompletableFuture.completedFuture(Set.of()) : replace(repaired);
+        return changed.thenCompose(streams -> {
+            AuditLog.changed(
+                    Objects.requireNonNull(call.writer().caller()),
+                    "repaired segments of " + (ends.size() - streams.size()) + " partitions");
+            return context.cluster()
+                    .peers()
+                    .queryAll(new PeerRequest(REPAIRED, ends), Boolean.class)
+                    .thenApply(notified -> new Outcome(streams));
+        });
+    }
+
+    /** The replacements are read from the object, which proves that the caller can write to the cluster's own store. */
+    private CompletableFuture<Set<Long>> replace(Repaired repaired) {
+        return new IndexCache(
+                        context.storage().store(),
+                        INDEX_BYTES,
+                        TAIL_HINT_BYTES,
+                        context.services().meters())
+                .open(repaired.objectId, repaired.segments.get(0).streamId())
+                .thenCompose(index -> context.metadata()
+                        .controller()
+                        .replaceSegments(new SegmentReplacement(
+                                context.config().nodeId(),
+                                context.storage().brokerEpoch(),
+                                List.of(new SegmentReplacement.NewObject(
+                                        repaired.objectId, index.footer().objectSizeBytes())),
+                                repaired.segments,
+                                index.segments().stream()
+                                        .map(SegmentTrailer::segment)
+                                        .toList())));
+    }
+
+    /** A leader must not serve cached records with the aborted transactions of their replacements. */
+    private CompletableFuture<Object> refresh(PeerRequest request) {
+        return context.metadata().controller().barrier().thenApply(current -> {
+            for (Partition partition : context.topics().partitions().open()) {
+                String end = request.parameters().get(Long.toString(partition.streamId()));
+                if (end != null) {
+                    partition.segmentsReplaced(Math.min(Long.parseLong(end), partition.committedEndOffset()));
+                }
+            }
+            audit.damagedIds().forEach(audit::suspect);
+            return true;
+        });
+    }
+}
