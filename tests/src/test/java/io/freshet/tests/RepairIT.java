@@ -122,6 +122,38 @@ class RepairIT {
         }
     }
 
+    @Test
+    @Slow.Storage
+    void aRepairKeepsTheBlocksOfEitherCopyAndATransactionThatSpansTheGap() throws Exception {
+        try (EmbeddedServer server = fixture.start("original");
+                Admin admin = new Clients(server.bootstrap()).admin();
+                KafkaProducer<byte[], byte[]> producer =
+                        new Clients(server.bootstrap()).producer(Map.of("transactional.id", "long"))) {
+            write(server, "first");
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (String value : List.of("second", "third")) {
+                send(producer, value);
+                fixture.awaitMirrored(admin);
+            }
+            fixture.backup().success();
+            producer.commitTransaction();
+            for (String store : List.of("original-store", "backup")) {
+                Path third = objectWith(store, "third");
+                flip(third, Files.readString(third, StandardCharsets.ISO_8859_1).indexOf("third"));
+            }
+            Path first = objectWith("original-store", "first");
+            Files.write(first, new byte[(int) Files.size(first)]);
+            flip(objectWith("backup", "first"), 0);
+
+            assertThat(repair(server, "--deep", "--from", fixture.uri("backup"), "--accept-loss")
+                            .success())
+                    .containsOnlyOnce("Lost")
+                    .contains("Lost log-0: offsets 2 to 2");
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read(server)).containsOnlyKeys(0L, 1L));
+        }
+    }
+
     private void assertUsableAfterLoss(EmbeddedServer server) throws Exception {
         Clients clients = new Clients(server.bootstrap());
         assertThat(read(server)).containsOnlyKeys(0L, 1L);

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -54,7 +53,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final CopiedLog copy;
     private final LogStart start;
     private final LoadCounters load;
-    private final AtomicLong rewriteCount = new AtomicLong();
+    private final RewriteCounter rewrites;
     private final long openedNanos;
     private volatile long cleanedEndOffset;
     private volatile AppendState appendState = AppendState.OPEN;
@@ -72,6 +71,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         this.id = id;
         this.stream = stream;
         this.context = context;
+        this.rewrites = new RewriteCounter(stream::segmentsReplaced);
         this.validator = new BatchValidator(id.topicPartition(), context.clock(), context.rejections());
         this.openedNanos = context.clock().nanoTime();
         this.load = new LoadCounters(context.traffic().count(id));
@@ -536,14 +536,19 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public void segmentsReplaced(long endOffset) {
-        stream.segmentsReplaced(endOffset);
-        // In this order: a reader that sees the new count must not read the replaced segments.
-        rewriteCount.incrementAndGet();
+        rewrites.replaced(endOffset);
+    }
+
+    /** Announces the repair of segments up to {@code last}. Unlike log compaction, it removes records together with their markers. */
+    public void expectRepair(StreamSegment last) {
+        rewrites.expect(
+                Math.min(last.endOffset(), committedEndOffset()),
+                () -> isFailed() || !segments(last.startOffset(), 1).contains(last));
     }
 
     @Override
     public long rewriteCount() {
-        return rewriteCount.get();
+        return rewrites.get();
     }
 
     @Override

@@ -102,6 +102,15 @@ final class RepairCommand implements Callable<Integer> {
                         "%s: %s%s",
                         object.key(), object.damage(), object.copiedBack() ? "; copied back from the backup" : ""));
         report.lost().forEach(lost -> print.text("%s %s", report.repaired() ? "Lost" : "Unreadable", lost));
+        if (report.lost().stream().anyMatch(lost -> lost.partition().startsWith("__"))) {
+            print.text(
+                    "Groups and transactional producers lose this state when their coordinator next moves or restarts."
+                            + " After the repair, restart the brokers one by one, and then those clients.");
+        }
+        if (!report.lost().isEmpty()) {
+            print.text(
+                    "Save this list: tables do not report these offsets as lost, and a backfill of an upsert table can bring back rows that they deleted.");
+        }
         if (report.objects().isEmpty()) {
             print.text(
                     deep

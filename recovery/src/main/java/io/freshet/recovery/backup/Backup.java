@@ -235,7 +235,7 @@ public final class Backup implements AutoCloseable {
                     ErrorKind.UNAVAILABLE,
                     source.describe() + " lacks objects or has damaged ones, such as " + missing.get(0)
                             + ". The newest point has everything else, and no point expires meanwhile. Check the bucket's lifecycle rules,"
-                            + " and run bin/freshet storage repair --from with this backup");
+                            + " and run bin/freshet storage repair --deep --from with this backup");
         }
         tables.requireComplete();
         currentAsOfMs = Math.max(currentAsOfMs, held.newest().orElseThrow().timeMs());

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -34,16 +35,17 @@ final class Remains {
     private static final int CACHED_OBJECTS = 16;
 
     private final List<OpenStore> stores;
-    private final Map<Long, Optional<Opened>> opened = new LinkedHashMap<>(CACHED_OBJECTS, 0.75f, true);
+    private final Map<Long, List<Opened>> opened = new LinkedHashMap<>(CACHED_OBJECTS, 0.75f, true);
 
     private record Opened(ObjectBytes bytes, ObjectLayout layout) {}
 
-    /** @param stores the longest copy of each object is read */
+    /** @param stores each block is read from any of them that has it intact */
     Remains(List<OpenStore> stores) {
         this.stores = stores;
     }
 
-    private Optional<Opened> open(StreamSegment row) {
+    /** The copies of the object, beginning with the one that lists the most blocks. */
+    private List<Opened> open(StreamSegment row) {
         if (opened.size() > CACHED_OBJECTS) {
             opened.remove(opened.keySet().iterator().next());
         }
@@ -51,10 +53,12 @@ final class Remains {
                 row.objectId(),
                 id -> stores.stream()
                         .flatMap(store -> store.bytes(ObjectKeys.dataKey(id)).stream())
-                        .max(Comparator.comparingLong(ObjectBytes::sizeBytes))
                         .map(bytes -> new Opened(bytes, new ObjectInspector(bytes, new ObjectName.OfData(id)).layout()))
                         .filter(object -> object.layout.header() == null
-                                || object.layout.header().objectId() == id));
+                                || object.layout.header().objectId() == id)
+                        .sorted(Comparator.comparing((Opened copy) -> !copy.layout.isIndexRead())
+                                .thenComparingInt(copy -> -copy.layout.blocks().size()))
+                        .toList());
     }
 
     /** Empty if the trailer is lost. */
@@ -69,22 +73,20 @@ final class Remains {
 
     /** Loads the state blocks of a segment's checkpoint. If one is damaged, the summary in the trailer becomes the whole state. */
     SegmentCheckpoint withStateBlocks(StreamSegment row, SegmentCheckpoint checkpoint) {
-        return checkpoint.withStateBlocks(unlessCorrupt(() -> checkpoint.stateBlocks().stream()
-                        .map(StateBlock.Stored.class::cast)
-                        .map(block -> ObjectParts.stateBlock(
-                                block,
-                                open(row)
-                                        .orElseThrow(() -> Salvage.changed(row))
-                                        .bytes
-                                        .read(block.position(), block.sizeBytes())))
-                        .toList())
+        return checkpoint.withStateBlocks(fromAnyCopy(
+                        row,
+                        copy -> checkpoint.stateBlocks().stream()
+                                .map(StateBlock.Stored.class::cast)
+                                .map(block -> ObjectParts.stateBlock(
+                                        block, copy.bytes.read(block.position(), block.sizeBytes())))
+                                .toList())
                 .orElse(List.of()));
     }
 
     /** Visits each batch of the intact blocks, and the gaps between them, in offset order. */
     void read(StreamSegment row, BiConsumer<RecordBatch, ByteBuffer> batches, Consumer<OffsetRange> gaps) {
-        Optional<Opened> object = open(row);
-        List<BlockEntry> blocks = object.stream()
+        List<BlockEntry> blocks = open(row).stream()
+                .limit(1)
                 .flatMap(found -> found.layout.blocks().stream())
                 .filter(block -> block.streamId() == row.streamId()
                         && block.endOffset() > row.startOffset()
@@ -95,8 +97,7 @@ final class Remains {
         boolean mayLack = lacksBlocks;
         long next = row.startOffset();
         for (BlockEntry block : blocks) {
-            ByteBuffer bytes =
-                    unlessCorrupt(() -> batchesOf(object.orElseThrow(), block)).orElse(null);
+            ByteBuffer bytes = fromAnyCopy(row, copy -> batchesOf(copy, block)).orElse(null);
             if (bytes == null) {
                 mayLack = true;
                 continue;
@@ -123,6 +124,12 @@ final class Remains {
         ByteBuffer bytes = object.bytes.read(block.position(), block.sizeBytes());
         BlockHeader.verify(object.layout.objectId(), 0, block, bytes);
         return bytes.slice(ObjectFormat.BLOCK_HEADER_BYTES, block.dataBytes());
+    }
+
+    private <T> Optional<T> fromAnyCopy(StreamSegment row, Function<Opened, T> read) {
+        return open(row).stream()
+                .flatMap(copy -> unlessCorrupt(() -> read.apply(copy)).stream())
+                .findFirst();
     }
 
     /** Reads twice, because bytes can also be damaged in transit. */

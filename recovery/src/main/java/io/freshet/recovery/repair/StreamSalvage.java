@@ -61,11 +61,16 @@ final class StreamSalvage {
     /** Finds the gaps and the checkpoint of a damaged segment. Returns the first offset of the transactions that its gaps interrupt. */
     private long examine(StreamSegment row, SegmentCheckpoint previous) {
         SalvagedState state = new SalvagedState(previous, Clock.system());
+        Map<Long, Long> openAtEnd =
+                new SalvagedState(remains.checkpoint(row).orElse(NO_STATE), Clock.system()).skipGap();
         List<OffsetRange> found = new ArrayList<>();
         LongStream.Builder firstOffsets = LongStream.builder();
         remains.read(row, (batch, bytes) -> state.replay(bytes), gap -> {
             found.add(gap);
             state.skipGap().forEach((producerId, first) -> {
+                if (openAtEnd.getOrDefault(producerId, Long.MAX_VALUE) <= first) {
+                    return; // its marker is in a later segment
+                }
                 undecided
                         .computeIfAbsent(producerId, id -> new ArrayList<>())
                         .add(new OffsetRange(row.streamId(), first, gap.startOffset()));

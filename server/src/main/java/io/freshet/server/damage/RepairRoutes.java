@@ -8,24 +8,29 @@ import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.peers.Peers;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.format.SegmentTrailer;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** The endpoints of {@code freshet storage repair}. The command writes the objects, and a broker commits them. */
 public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     private static final String DAMAGED = "damaged-objects";
+    private static final String REPAIRING = "repairing-streams";
     private static final String REPAIRED = "repaired-streams";
     private static final int INDEX_BYTES = 8 << 20;
     private static final int TAIL_HINT_BYTES = 128 << 10;
@@ -45,6 +50,7 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 .peerRequests()
                 .add(DAMAGED, request -> CompletableFuture.completedFuture(new ObjectIds(audit.damagedIds())));
         context.endpoints().peerRequests().add(REPAIRED, this::refresh);
+        context.endpoints().peerRequests().add(REPAIRING, this::expect);
         HttpRoutes routes = context.endpoints().http();
         routes.get(
                 "/api/storage/damaged",
@@ -67,6 +73,7 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
         return context.cluster()
                 .peers()
                 .queryAll(PeerRequest.about(DAMAGED), ObjectIds.class)
+                .whenComplete((responses, error) -> requireAll(responses))
                 .thenApply(responses -> new ObjectIds(responses.byBroker().values().stream()
                         .flatMap(found -> found.objectIds.stream())
                         .distinct()
@@ -82,20 +89,33 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
             throw new FreshetException(
                     ErrorKind.INVALID, "The request has no valid segments; use bin/freshet storage repair");
         }
-        Map<String, String> ends = new HashMap<>();
-        repaired.segments.forEach(
-                segment -> ends.put(Long.toString(segment.streamId()), Long.toString(segment.endOffset())));
-        CompletableFuture<Set<Long>> changed =
-                repaired.objectId == 0 ? CompletableFuture.completedFuture(Set.of()) : replace(repaired);
+        Map<String, String> lastSegments = new HashMap<>();
+        repaired.segments.forEach(segment -> lastSegments.put(
+                Long.toString(segment.streamId()), new String(PeerRequest.encode(segment), StandardCharsets.UTF_8)));
+        Peers peers = context.cluster().peers();
+        CompletableFuture<Set<Long>> changed = repaired.objectId == 0
+                ? CompletableFuture.completedFuture(Set.of())
+                : peers.queryAll(new PeerRequest(REPAIRING, lastSegments), Boolean.class)
+                        .thenAccept(RepairRoutes::requireAll)
+                        .thenCompose(announced -> replace(repaired));
         return changed.thenCompose(streams -> {
-            AuditLog.changed(
-                    Objects.requireNonNull(call.writer().caller()),
-                    "repaired segments of " + (ends.size() - streams.size()) + " partitions");
-            return context.cluster()
-                    .peers()
-                    .queryAll(new PeerRequest(REPAIRED, ends), Boolean.class)
+            QuorumMetadata names = new QuorumMetadata(context.metadata());
+            repaired.segments.stream()
+                    .filter(segment -> !streams.contains(segment.streamId()))
+                    .forEach(segment -> AuditLog.changed(
+                            Objects.requireNonNull(call.writer().caller()),
+                            (repaired.objectId == 0 ? "copied back" : "salvaged") + " offsets " + segment.startOffset()
+                                    + " to " + (segment.endOffset() - 1) + " of " + names.nameOf(segment.streamId())));
+            return peers.queryAll(new PeerRequest(REPAIRED, lastSegments), Boolean.class)
                     .thenApply(notified -> new Outcome(streams));
         });
+    }
+
+    private static void requireAll(Peers.Responses<?> responses) {
+        if (!responses.silent().isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "A repair needs a response from each active broker: " + responses.silent());
+        }
     }
 
     /** The replacements are read from the object, which proves that the caller can write to the cluster's own store. */
@@ -120,15 +140,28 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     }
 
     /** A leader must not serve cached records with the aborted transactions of their replacements. */
+    private CompletableFuture<Object> expect(PeerRequest request) {
+        return forEachLed(request, Partition::expectRepair);
+    }
+
+    /** Also reaches a broker that has become the leader meanwhile. */
     private CompletableFuture<Object> refresh(PeerRequest request) {
+        return forEachLed(
+                        request,
+                        (partition, last) ->
+                                partition.segmentsReplaced(Math.min(last.endOffset(), partition.committedEndOffset())))
+                .whenComplete((done, error) -> audit.damagedIds().forEach(audit::suspect));
+    }
+
+    private CompletableFuture<Object> forEachLed(PeerRequest request, BiConsumer<Partition, StreamSegment> action) {
         return context.metadata().controller().barrier().thenApply(current -> {
             for (Partition partition : context.topics().partitions().open()) {
-                String end = request.parameters().get(Long.toString(partition.streamId()));
-                if (end != null) {
-                    partition.segmentsReplaced(Math.min(Long.parseLong(end), partition.committedEndOffset()));
+                String last = request.parameters().get(Long.toString(partition.streamId()));
+                if (last != null) {
+                    action.accept(
+                            partition, PeerRequest.decode(StandardCharsets.UTF_8.encode(last), StreamSegment.class));
                 }
             }
-            audit.damagedIds().forEach(audit::suspect);
             return true;
         });
     }
