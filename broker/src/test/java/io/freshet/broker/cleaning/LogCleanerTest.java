@@ -384,7 +384,7 @@ class LogCleanerTest {
     }
 
     @Test
-    void aDamagedObjectIsLeftAloneForAnHour() {
+    void aDamagedObjectIsLeftAloneForAnHourOrUntilARepair() {
         StreamSegment first = log.manifest.segments.get(0);
         ByteBuffer garbage = ByteBuffer.allocate(5000);
         OwnLog.await(log.store.put(ObjectKeys.dataKey(first.objectId()), List.of(garbage)));
@@ -400,5 +400,8 @@ class LogCleanerTest {
         log.clock.nowMs += 3_600_001;
         OwnLog.await(cleaning.round());
         assertThat(count("failures")).isEqualTo(2);
+        log.rewriteCount++;
+        OwnLog.await(cleaning.round());
+        assertThat(count("failures")).isEqualTo(3);
     }
 }

@@ -44,6 +44,7 @@ final class OwnLog {
     long cleanedEndOffset;
     long keptFrom = Long.MAX_VALUE;
     long replacedUpTo;
+    long rewriteCount;
     int segmentsRead;
     Map<Long, LastRecord> lastRecords = Map.of();
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -87,7 +88,10 @@ final class OwnLog {
                 return null;
             case "segmentsReplaced":
                 replacedUpTo = (long) arguments[0];
+                rewriteCount++;
                 return null;
+            case "rewriteCount":
+                return rewriteCount;
             case "lastRecordsOfProducers":
                 return lastRecords;
             case "abortedTransactions":
