@@ -50,7 +50,7 @@ final class ConfigReference {
 
                 Kafka's keys keep their names: `listeners`, `advertised.listeners`, `node.id`, `process.roles`, `log.dirs`, `log.retention.*`,
                 `num.partitions`, `message.max.bytes`, `group.*`, `offsets.*` and so on. Topics use Kafka's topic configurations, plus `wal.lane`,
-                [`deletion.protection.enable`](../operations/backup.md#undo-a-deletion) and the [table settings](../guides/tables.md#table-settings).
+                [`deletion.protection.enable`](../operations/undo.md) and the [table settings](../guides/tables.md#table-settings).
 
                 | Kind of key | Behavior |
                 |---|---|
