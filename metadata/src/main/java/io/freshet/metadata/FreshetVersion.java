@@ -57,6 +57,9 @@ public final class FreshetVersion {
     /** Objects whose index is divided into pages. */
     public static final short PAGED_INDEXES = 6;
 
+    /** The quorum leader replaces a damaged metadata mirror on request. */
+    public static final short MIRROR_AUDIT = PAGED_INDEXES;
+
     /** Log start offsets beyond the uploaded records, and purges that start an erasure. */
     public static final short ERASURE = PAGED_INDEXES;
 

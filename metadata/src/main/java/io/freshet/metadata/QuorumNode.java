@@ -116,7 +116,8 @@ public final class QuorumNode implements MetadataNode {
                 threads.queries(),
                 id -> log.voter(id).isPresent(),
                 path::mirroredOffset,
-                path::delayMs);
+                path::delayMs,
+                path::audit);
         this.routed = parts.routing.map(routing -> new RoutedController(new LocalCommandHost(), routing));
         ClusterController direct = routed.isPresent() ? routed.get() : local;
         this.barrier = new MirrorBarrier(direct, threads.ticks());

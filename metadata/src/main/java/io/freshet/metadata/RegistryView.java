@@ -20,6 +20,11 @@ public interface RegistryView extends RegistryStore.View {
         }
 
         @Override
+        public int checksum(long revision) {
+            return 0;
+        }
+
+        @Override
         public @Nullable String get(String key) {
             return null;
         }
@@ -35,4 +40,7 @@ public interface RegistryView extends RegistryStore.View {
 
     /** The {@link RegistryCommit#checksum} of this revision; 0 before the first commit. */
     int checksum();
+
+    /** The same for an earlier revision. */
+    int checksum(long revision);
 }

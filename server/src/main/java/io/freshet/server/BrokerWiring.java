@@ -190,7 +190,8 @@ final class BrokerWiring {
                         config.wal(),
                         wal::blockWal,
                         runtime.scheduler()));
-        ObjectAudit audit = opened.add("object audit", new ObjectAudit(config, runtime, quorum.store, quorum.node));
+        ObjectAudit audit =
+                opened.add("object audit", new ObjectAudit(config, runtime, quorum.store, quorum.mark, quorum.node));
         QuorumMetadata manifests = new QuorumMetadata(quorum.node, audit::suspect);
         StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
 

@@ -75,15 +75,14 @@ class FullTrimTest extends OneBrokersStorage {
     }
 
     @Test
-    void aCorruptCopyFailsTheOpeningUntilItIsDeleted() {
+    void aCorruptCopyDoesNotKeepTheStreamClosed() {
         TestOwner owner = startWith(5);
         trimAll(owner);
         fixture.store.put(copyKey(owner), List.of(ByteBuffer.allocate(200)));
-        assertThatThrownBy(() -> restart(owner)).hasMessageContaining(copyKey(owner));
 
-        fixture.store.delete(List.of(copyKey(owner)));
-        fixture.open(owner);
+        restart(owner);
 
+        assertThat(owner.log().startOffset()).isEqualTo(owner.endOffset());
         assertThat(owner.log().openedCheckpoint()).isEmpty();
     }
 

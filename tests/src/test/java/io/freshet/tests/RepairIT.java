@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code freshet storage repair}, and backups and restores of damaged stores. Consumers decide what is left. */
 @Timeout(240)
@@ -75,6 +77,42 @@ class RepairIT {
             awaitDamaged(server, 0);
             assertThat(read(server)).isEqualTo(before);
             fixture.run("fsck", "--deep", "--http", server.http()).success();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "sync"})
+    @Slow.Storage
+    void theCopiesOfTheMetadataAreWrittenAgain(String mode) throws Exception {
+        fixture.settings.put("metadata.mirror", mode);
+        fixture.settings.put("storage.audit.requests.per.second", "0");
+        Path meta = directory.resolve("original-store/meta");
+        try (EmbeddedServer server = fixture.start("original")) {
+            write(server, "first");
+            flip(meta.resolve("owner"), 20);
+            flip(newest("/log/"), 20);
+            assertThat(repair(server).success()).contains("meta/owner: ", "metadata mirror", "No record was lost");
+            Files.delete(meta.resolve("cluster"));
+            Files.delete(newest("/snapshot/"));
+            assertThat(repair(server).success()).contains("meta/cluster: ", "metadata mirror");
+            assertThat(repair(server).success()).contains("No damage");
+        }
+        if (mode.equals("async")) {
+            flip(newest("/log/"), 20);
+            fixture.start("original").close();
+        }
+        fixture.backup().success();
+        fixture.restore("restored").success();
+        try (EmbeddedServer server = fixture.start("restored")) {
+            assertThat(read(server)).containsOnlyKeys(0L);
+        }
+    }
+
+    private Path newest(String kind) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("original-store/meta"))) {
+            return files.filter(file -> file.toString().matches(".*" + kind + "[0-9a-f-]+"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
         }
     }
 

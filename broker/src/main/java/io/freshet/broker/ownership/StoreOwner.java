@@ -49,6 +49,6 @@ public record StoreOwner(String clusterId, long lossAcceptedTo, StoreMark mark) 
         throw new FreshetException(
                 ErrorKind.CORRUPT,
                 where + " does not identify the owner of the object store in a format that this version supports."
-                        + " Use a newer version, or restore it.");
+                        + " Use a newer version. If the object is damaged, delete it, and a broker writes it again when it starts.");
     }
 }

@@ -32,6 +32,7 @@ final class NodeClient implements RepairedCluster {
     private static final int PAGE = 1000;
     private static final int IDS_PER_REQUEST = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POST_TIMEOUT = Duration.ofMinutes(15);
 
     private final NodeHttp http;
 
@@ -149,6 +150,11 @@ final class NodeClient implements RepairedCluster {
     }
 
     @Override
+    public RepairRoutes.Rewritten auditMetadata() {
+        return request("/api/storage/audit", Map.of(), RepairRoutes.Rewritten.class);
+    }
+
+    @Override
     public List<Long> damagedObjects() {
         return get("/damaged", RepairRoutes.ObjectIds.class).objectIds();
     }
@@ -195,7 +201,7 @@ final class NodeClient implements RepairedCluster {
         try {
             NodeHttp.Response response = body == null
                     ? http.get(path, TIMEOUT)
-                    : http.send(http.request(path, TIMEOUT)
+                    : http.send(http.request(path, POST_TIMEOUT)
                             .header("Content-Type", "application/json")
                             .POST(HttpRequest.BodyPublishers.ofByteArray(PeerRequest.encode(body))));
             if (response.status() != 200) {

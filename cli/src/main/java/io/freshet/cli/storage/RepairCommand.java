@@ -16,12 +16,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code freshet storage repair}: replaces the lost and damaged data objects of a running cluster. */
+/** {@code freshet storage repair}: replaces the lost and damaged objects of a running cluster. */
 @Command(
         name = "repair",
         description = {
-            "Lists the lost and damaged data objects of a running cluster, and the offsets that cannot be recovered from them.",
-            "It changes nothing without --from or --accept-loss. Exit codes: 0 no damage remains, 1 damage remains, 2 could not run."
+            "Lists the lost and damaged objects of a running cluster, and the offsets that cannot be recovered from them.",
+            "Without --from or --accept-loss, it repairs only the copies of the metadata. Exit codes: 0 no damage remains, 1 damage remains, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)

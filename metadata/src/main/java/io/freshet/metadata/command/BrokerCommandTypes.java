@@ -55,12 +55,28 @@ public final class BrokerCommandTypes {
             .repeatable()
             .notLogged();
 
+    /** As {@link io.freshet.metadata.mirror.CommitPath#audit}. */
+    public static final CommandType<Boolean, Long> AUDIT_MIRROR = CommandType.of(
+                    83,
+                    "auditMirror",
+                    MirrorWait.NONE,
+                    Codec.<Boolean>of(WireWriter::writeBoolean, WireReader::readBoolean),
+                    LONG)
+            .repeatable()
+            .notLogged();
+
     public static final CommandType<Long, Long> SKIP_PRODUCER_IDS = CommandType.of(
                     72, "skipProducerIds", MirrorWait.REQUIRED, LONG, LONG)
             .repeatable();
 
-    public static final List<CommandType<?, ?>> ALL =
-            List.of(REGISTER_BROKER, ALLOCATE_PRODUCER_IDS, BARRIER, AWAIT_MIRROR, MIRROR_DELAY, SKIP_PRODUCER_IDS);
+    public static final List<CommandType<?, ?>> ALL = List.of(
+            REGISTER_BROKER,
+            ALLOCATE_PRODUCER_IDS,
+            BARRIER,
+            AWAIT_MIRROR,
+            MIRROR_DELAY,
+            AUDIT_MIRROR,
+            SKIP_PRODUCER_IDS);
 
     private BrokerCommandTypes() {}
 

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 
 /** Runs each command by its rule. A new command gets a line here. Safe for use by many threads. */
 public final class ActiveController implements ClusterController {
@@ -48,7 +49,8 @@ public final class ActiveController implements ClusterController {
                 Runnable::run,
                 id -> true,
                 offset -> offset,
-                () -> 0);
+                () -> 0,
+                isDamaged -> 0);
     }
 
     /**
@@ -66,7 +68,8 @@ public final class ActiveController implements ClusterController {
             Executor reader,
             IntPredicate isVoter,
             LongUnaryOperator mirroredOffset,
-            LongSupplier mirrorDelayMs) {
+            LongSupplier mirrorDelayMs,
+            ToLongFunction<Boolean> auditMirror) {
         this.table = new CommandTable(queue);
         this.maintenance = new ControllerMaintenance(queue, inputs, sessionTimeoutMs);
         this.balancer = new Balancer(queue.nodeId(), queue, inputs, planner);
@@ -88,6 +91,10 @@ public final class ActiveController implements ClusterController {
         table.handleAsync(
                 BrokerCommandTypes.MIRROR_DELAY,
                 nothing -> queue.query(state -> CompletableFuture.completedFuture(mirrorDelayMs.getAsLong())));
+        table.handleAsync(
+                BrokerCommandTypes.AUDIT_MIRROR,
+                isDamaged ->
+                        queue.query(state -> CompletableFuture.completedFuture(auditMirror.applyAsLong(isDamaged))));
         table.decide(CatalogCommandTypes.SWAP_CATALOG_ENTRIES, CatalogCommands::swap);
         table.decide(CatalogCommandTypes.SWAP_LINK_ENTRIES, CatalogCommands::swapLinks);
         table.decide(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, RegistryCommands::apply);

@@ -59,6 +59,15 @@ public interface CommitPath {
         return 0;
     }
 
+    /**
+     * Returns the offset up to which the mirror must be readable, or 0 if it is not being written. Called on the leader.
+     *
+     * @param isDamaged whether to replace its contents with a snapshot soon
+     */
+    default long audit(boolean isDamaged) {
+        return 0;
+    }
+
     /** Why no voter may be added; empty if one may. From any thread. */
     default Optional<String> objectionToVoters() {
         return Optional.empty();

@@ -66,6 +66,7 @@ public final class LogMirror implements CommitPath {
     private boolean isStalled;
     private boolean isBehindState;
     private boolean isBridging;
+    private boolean mustRenew;
     private long snapshotBytes;
 
     private volatile boolean isClosed;
@@ -379,9 +380,15 @@ public final class LogMirror implements CommitPath {
     }
 
     @Override
+    public long audit(boolean isDamaged) {
+        mustRenew |= isDamaged;
+        return durableEnd;
+    }
+
+    @Override
     public boolean wantsSnapshot() {
         long dueSegments = Math.max(settings.segmentsPerSnapshot(), snapshotBytes / SNAPSHOT_BYTES_PER_SEGMENT);
-        return inventory.segments() >= dueSegments && !inventory.isSnapshotPending();
+        return (mustRenew || inventory.segments() >= dueSegments) && !inventory.isSnapshotPending();
     }
 
     @Override
@@ -389,6 +396,7 @@ public final class LogMirror implements CommitPath {
         LastObject last = new SnapshotUpload(settings, state, session.writer()).writeParts();
         host.onMetadataThread(() -> {
             if (!inventory.isSnapshotPending() && !isClosed) {
+                mustRenew = false;
                 inventory.expectSnapshot();
                 put(last, () -> inventory.offer(last.ref()));
             }

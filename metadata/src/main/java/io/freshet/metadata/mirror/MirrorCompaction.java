@@ -187,8 +187,11 @@ final class MirrorCompaction {
         return checked.thenApply(all -> obsolete);
     }
 
+    /** A damaged segment may be one. */
     private CompletableFuture<Boolean> isFence(String key) {
         return store.read(key)
-                .thenApply(bytes -> MirrorObject.decodeHeader(key, bytes).kind() == Kind.FENCE);
+                .thenApply(bytes -> MirrorObject.intactHeader(key, bytes)
+                        .map(header -> header.kind() == Kind.FENCE)
+                        .orElse(true));
     }
 }

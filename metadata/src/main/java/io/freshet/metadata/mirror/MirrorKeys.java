@@ -25,7 +25,7 @@ public final class MirrorKeys {
                 : "x." + HexFormat.of().formatHex(clusterId.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String logPrefix(String clusterId) {
+    public static String logPrefix(String clusterId) {
         return PREFIX + prefix(clusterId) + "/log/";
     }
 

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
@@ -129,6 +130,13 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
             throw corrupt(name, "has " + in.remaining() + " trailing bytes after its last record");
         }
         return new MirrorObject(header, runs);
+    }
+
+    /** Empty if the header is damaged. */
+    static Optional<Header> intactHeader(String name, byte[] bytes) {
+        return bytes.length >= HEADER_BYTES && ByteBuffer.wrap(bytes).getInt(CRC_AT) == crcOf(bytes, 0, CRC_AT)
+                ? Optional.of(decodeHeader(name, bytes))
+                : Optional.empty();
     }
 
     /** Checks and reads the header alone. */

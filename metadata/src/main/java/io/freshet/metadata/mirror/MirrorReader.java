@@ -37,12 +37,13 @@ public final class MirrorReader {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "Object " + MirrorKeys.CLUSTER + " in " + store.describe()
-                            + " does not contain a cluster ID in a supported format; upgrade Freshet, or restore the object");
+                            + " does not contain a cluster ID in a supported format; upgrade Freshet. If the object is damaged, delete it, and the quorum leader writes it again when it starts");
         }
         return Optional.of(text.substring(CLUSTER_MAGIC.length(), text.length() - 1));
     }
 
-    static byte[] clusterObject(String clusterId) {
+    /** The content of {@link MirrorKeys#CLUSTER}. */
+    public static byte[] clusterObject(String clusterId) {
         return (CLUSTER_MAGIC + clusterId + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
@@ -81,10 +82,11 @@ public final class MirrorReader {
     /**
      * What a new leader needs to continue the mirror.
      *
-     * @param last the last segment; empty if there is none
+     * @param last the last segment with an intact header; empty if there is none
+     * @param lastBaseOffset of the last segment, intact or not; 0 if there is none
      * @param voters as {@link MirrorVoters#read}
      */
-    record Tail(Optional<Header> last, long segmentsAfterSnapshot, String voters) {}
+    record Tail(Optional<Header> last, long lastBaseOffset, long segmentsAfterSnapshot, String voters) {}
 
     /** Does not block. */
     static CompletableFuture<Tail> tail(MirrorStore store, String clusterId) {
@@ -94,18 +96,29 @@ public final class MirrorReader {
                     .map(MirrorKeys::baseOffset)
                     .filter(base -> base >= 0)
                     .toList();
-            if (bases.isEmpty()) {
-                return voters.thenApply(found -> new Tail(Optional.empty(), 0, found));
-            }
-            String key = MirrorKeys.segment(clusterId, bases.get(bases.size() - 1));
-            return store.read(key).thenCombine(voters, (bytes, found) -> {
-                Header last = MirrorObject.decodeHeader(key, bytes);
-                long count = bases.stream()
-                        .filter(base -> base >= last.snapshot().endOffset())
-                        .count();
-                return new Tail(Optional.of(last), count, found);
+            return lastIntact(store, clusterId, bases).thenCombine(voters, (last, found) -> {
+                long snapshotEnd =
+                        last.map(header -> header.snapshot().endOffset()).orElse(0L);
+                return new Tail(
+                        last,
+                        bases.isEmpty() ? 0 : bases.get(bases.size() - 1),
+                        bases.stream().filter(base -> base >= snapshotEnd).count(),
+                        found);
             });
         });
+    }
+
+    private static CompletableFuture<Optional<Header>> lastIntact(
+            MirrorStore store, String clusterId, List<Long> bases) {
+        if (bases.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        String key = MirrorKeys.segment(clusterId, bases.get(bases.size() - 1));
+        return store.read(key)
+                .thenApply(bytes -> MirrorObject.intactHeader(key, bytes))
+                .thenCompose(header -> header.isPresent()
+                        ? CompletableFuture.completedFuture(header)
+                        : lastIntact(store, clusterId, bases.subList(0, bases.size() - 1)));
     }
 
     static Header header(MirrorStore store, String clusterId, long baseOffset) {

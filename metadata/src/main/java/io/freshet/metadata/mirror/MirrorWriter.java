@@ -37,6 +37,7 @@ final class MirrorWriter {
     private static final int MAX_SEGMENT_BYTES = 8 << 20;
     private static final long FIRST_RETRY_DIVISOR = 50;
     private static final long WARNING_INTERVAL_MS = 60_000;
+    private static final int READS_OF_DAMAGED_SEGMENT = 3;
     private static final long NOT_BEHIND = Long.MIN_VALUE;
 
     private final MirrorSettings settings;
@@ -64,6 +65,8 @@ final class MirrorWriter {
     /** The voters can change while they are being recorded, and no later commit may follow to reveal it. */
     private boolean mustRecheckVoters;
 
+    private boolean mustReadVoters;
+    private boolean mustRenew;
     private boolean isBusy;
     private boolean isClosed;
     private int failures;
@@ -136,6 +139,14 @@ final class MirrorWriter {
         await(backlog.end().offset());
     }
 
+    /** As {@link CommitPath#audit}. The recorded voters have no checksum, so only the leader can verify them. */
+    long audit(boolean isDamaged) {
+        mustRenew |= isDamaged;
+        mustReadVoters = true;
+        advance();
+        return endOffset();
+    }
+
     /** Starts the next request, if one is due. */
     void advance() {
         if (isBusy || isClosed || retry != null) {
@@ -144,6 +155,8 @@ final class MirrorWriter {
         mustRecheckVoters = mustRecheckVoters && areVotersDue();
         if (endOffset >= 0
                 && !mustRecheckVoters
+                && !mustReadVoters
+                && !mustRenew
                 && mirroredOffset() >= Math.min(targetOffset, backlog.end().offset())) {
             behindSinceNs = NOT_BEHIND;
             completeFlushes();
@@ -154,6 +167,10 @@ final class MirrorWriter {
         }
         if (endOffset < 0) {
             request(session::claim, this::onClaimed);
+        } else if (mustRenew) {
+            request(host::proveLeadership, proven -> renew());
+        } else if (mustReadVoters) {
+            request(() -> MirrorVoters.read(store, session.clusterId()), this::onVoters);
         } else if (areVotersDue()) {
             recordVoters();
         } else if (endOffset < backlog.startOffset()) {
@@ -178,6 +195,28 @@ final class MirrorWriter {
         recordedVoters = tail.voters();
         compaction.found(tail.segmentsAfterSnapshot());
         tail.last().ifPresentOrElse(this::continueAfter, () -> endOffset = 0);
+        if (endOffset < 0 || endOffset >= tail.lastBaseOffset()) {
+            return;
+        }
+        if (tail.lastBaseOffset() < backlog.end().offset()) {
+            endOffset = tail.lastBaseOffset(); // the next write finds the damaged segment
+        } else {
+            endOffset = -1;
+            onFailure("its last segment is damaged, and begins after the end of this node's log");
+        }
+    }
+
+    /** The proof of leadership has moved the log past the mirror, so an empty backlog calls for a {@link #bridge}. */
+    private void renew() {
+        mustRenew = false;
+        backlog.restartAt(backlog.end());
+        targetOffset = backlog.end().offset();
+    }
+
+    private void onVoters(String found) {
+        recordedVoters = found;
+        mustReadVoters = false;
+        mustRecheckVoters = true;
     }
 
     private boolean areVotersDue() {
@@ -242,7 +281,9 @@ final class MirrorWriter {
             if (isCreated) {
                 onWritten(header, bytes);
             } else {
-                request(() -> store.read(key).thenApply(found -> MirrorObject.decodeHeader(key, found)), this::onTaken);
+                request(
+                        () -> store.read(key).thenApply(found -> MirrorObject.intactHeader(key, found)),
+                        found -> found.ifPresentOrElse(this::onTaken, () -> onDamaged(key, header.baseOffset())));
             }
         });
     }
@@ -255,6 +296,17 @@ final class MirrorWriter {
         segments.increment();
         moveTo(header);
         compaction.onSegment(header, bytes, backlog.end());
+    }
+
+    /** Its end is unknown, so a gap segment begins one offset after its start. */
+    private void onDamaged(String key, long baseOffset) {
+        if (failures + 1 < READS_OF_DAMAGED_SEGMENT) {
+            onFailure(key + " is damaged");
+            return;
+        }
+        LOG.warn("The metadata mirror segment {} is damaged; a snapshot replaces it", key);
+        endOffset = baseOffset + 1;
+        mustRenew = true;
     }
 
     private void onTaken(Header found) {

@@ -172,6 +172,12 @@ public final class QuorumMirror implements CommitPath {
     }
 
     @Override
+    public long audit(boolean isDamaged) {
+        MirrorWriter active = writer;
+        return active == null ? 0 : active.audit(isDamaged);
+    }
+
+    @Override
     public long delayMs() {
         MirrorWriter active = writer;
         return active == null ? 0 : active.delayMs();

@@ -51,6 +51,14 @@ final class FrozenRegistry implements RegistryView {
     }
 
     @Override
+    public int checksum(long earlier) {
+        requireOpen();
+        byte[] value = tables.get(Table.REGISTRY, List.of(RegistryRows.checksumKey(earlier)))
+                .get(0);
+        return value == null ? 0 : Rows.open(value).getInt();
+    }
+
+    @Override
     public @Nullable String get(String key) {
         requireOpen();
         byte[] value =

@@ -65,7 +65,7 @@ public final class RegistryRows {
         return new String(tagged, 1, tagged.length - 1, StandardCharsets.UTF_8);
     }
 
-    private static byte[] checksumKey(long revision) {
+    static byte[] checksumKey(long revision) {
         return ByteBuffer.allocate(9).put(CHECKSUM).putLong(revision).array();
     }
 

@@ -71,7 +71,15 @@ class ControllerMaintenanceTest {
                 new KafkaConfigSchema(Map.of(), Map.of()),
                 Map.of());
         controller = new ActiveController(
-                queue, inputs, SESSION_MS, Runnable::run, Runnable::run, id -> true, offset -> offset, () -> 0);
+                queue,
+                inputs,
+                SESSION_MS,
+                Runnable::run,
+                Runnable::run,
+                id -> true,
+                offset -> offset,
+                () -> 0,
+                isDamaged -> 0);
         log.commit(
                 state,
                 List.of(

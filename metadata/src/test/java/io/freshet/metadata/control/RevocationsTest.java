@@ -83,7 +83,15 @@ class RevocationsTest implements Clock {
                 new KafkaConfigSchema(Map.of(), Map.of()),
                 Map.of());
         controller = new ActiveController(
-                queue, inputs, SESSION_MS, Runnable::run, Runnable::run, id -> true, offset -> offset, () -> 0);
+                queue,
+                inputs,
+                SESSION_MS,
+                Runnable::run,
+                Runnable::run,
+                id -> true,
+                offset -> offset,
+                () -> 0,
+                isDamaged -> 0);
         FeatureLevelRecord level = new FeatureLevelRecord()
                 .setName(MetadataVersion.FEATURE_NAME)
                 .setFeatureLevel(MetadataVersion.latestProduction().featureLevel());

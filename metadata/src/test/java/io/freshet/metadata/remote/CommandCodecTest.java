@@ -96,6 +96,7 @@ class CommandCodecTest {
                         "80 barrier",
                         "81 awaitMirror",
                         "82 mirrorDelay",
+                        "83 auditMirror",
                         "90 updateFeatures",
                         "91 registerController",
                         "92 createAcls",

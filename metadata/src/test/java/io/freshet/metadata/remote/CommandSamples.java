@@ -132,6 +132,7 @@ final class CommandSamples extends DrawnValues {
     private List<Sample<?, ?>> streams() {
         return List.of(
                 new Sample<>(BrokerCommandTypes.AWAIT_MIRROR, random.nextLong(), random.nextLong()),
+                new Sample<>(BrokerCommandTypes.AUDIT_MIRROR, random.nextBoolean(), random.nextLong()),
                 new Sample<>(BrokerCommandTypes.MIRROR_DELAY, Done.DONE, random.nextLong()),
                 new Sample<>(StreamCommandTypes.RESERVE_OBJECT_IDS, random.nextInt(), ids()),
                 new Sample<>(

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the lost and damaged data objects of a running cluster, and copies them back or salvages them. Used once, by one thread. */
+/** Finds the lost and damaged objects of a running cluster, and copies them back or salvages them. Used once, by one thread. */
 public final class Repair {
     private static final int SEGMENTS_PER_REQUEST = 500;
 
@@ -56,15 +56,25 @@ public final class Repair {
 
     /** @param beforeLoss receives the offsets before any is removed, so that an interrupted repair has reported them */
     public Report run(String clusterId, Consumer<List<LostRecords>> beforeLoss) {
+        List<DamagedObject> all = new ArrayList<>();
+        cluster.auditMetadata()
+                .damage()
+                .forEach((key, damage) ->
+                        all.add(new DamagedObject(key, damage + "; written again from the metadata", false)));
         if (!OwnerObject.read(store.writable()).clusterId().equals(Optional.of(clusterId))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     store.describe() + " is not the object store of cluster " + clusterId
                             + "; check that it is mounted here, or specify it with --bucket");
         }
+        List<DamagedObject> checkpoints = options.deep ? CheckpointRepair.run(store, options) : List.of();
+        boolean areCheckpointsIntact =
+                options.acceptsLoss || checkpoints.stream().allMatch(DamagedObject::copiedBack);
         List<DamagedObject> objects = findAndCopyBack();
+        all.addAll(checkpoints);
+        all.addAll(objects);
         if (objects.isEmpty()) {
-            return new Report(objects, List.of(), true);
+            return new Report(all, List.of(), areCheckpointsIntact);
         }
         Set<Long> copied = ids(objects, true);
         Salvage salvage = new Salvage(
@@ -94,7 +104,7 @@ public final class Repair {
                     cluster::reserveObjectId,
                     written -> commit(written.object().objectId(), written.removed()));
         }
-        return new Report(objects, lost, writes);
+        return new Report(all, lost, writes && areCheckpointsIntact);
     }
 
     /** A merge between two pages yields a segment that overlaps its predecessors, and replaces them. */

@@ -14,6 +14,9 @@ public interface RepairedCluster extends NodeStorage {
     /** {@code topic-partition} by stream ID, for the topics that the user can describe. */
     Map<Long, String> partitionNames();
 
+    /** Has the cluster verify and repair the objects whose contents its metadata has too. */
+    RepairRoutes.Rewritten auditMetadata();
+
     long reserveObjectId();
 
     RepairRoutes.Outcome commit(RepairRoutes.Repaired repaired);

@@ -80,8 +80,16 @@ public final class MetadataBootstrap {
         } else if (MetadataFormat.isUsed(directory)) {
             admission.admitBeforeMirror();
         }
-        MirrorSession session = restored.orElseGet(() -> MirrorStart.join(store, directory, runtime.randomness()));
-        return Optional.of(MirrorSettings.of(mode, session, runtime.scheduler()));
+        try {
+            MirrorSession session = restored.orElseGet(() -> MirrorStart.join(store, directory, runtime.randomness()));
+            return Optional.of(MirrorSettings.of(mode, session, runtime.scheduler()));
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.CORRUPT || mode == MirrorMode.SYNC) {
+                throw e;
+            }
+            // The writer verifies the history at the last intact segment, and replaces the damaged one.
+            return Optional.of(standBy(bucket));
+        }
     }
 
     /** The settings of a controller that accesses the mirror only when it becomes the leader. */

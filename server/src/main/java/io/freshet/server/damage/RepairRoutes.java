@@ -45,6 +45,9 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     /** @param changedStreams those whose segments were not replaced, because they had changed */
     public record Outcome(Set<Long> changedStreams) {}
 
+    /** @param damage by key or prefix, for the objects that were written again from the metadata */
+    public record Rewritten(Map<String, String> damage) {}
+
     public void register() {
         context.endpoints()
                 .peerRequests()
@@ -56,6 +59,11 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 "/api/storage/damaged",
                 Permission.DESCRIBE_CLUSTER,
                 HttpRoutes.jsonOn(Runnable::run, call -> damaged()));
+        // It only runs the periodic audit early.
+        routes.post(
+                "/api/storage/audit",
+                Permission.DESCRIBE_CLUSTER,
+                HttpRoutes.jsonOn(Runnable::run, call -> audit.auditMetadata().thenApply(Rewritten::new)));
         routes.post(
                 "/api/storage/repairs/ids",
                 ALTER,

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class TrimCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(TrimCheckpoints.class);
     /** The ID in the header and footer. No data object has it. */
-    private static final long OBJECT_ID = 0;
+    public static final long OBJECT_ID = 0;
 
     private static final int MAX_READ_ATTEMPTS = 3;
 
@@ -58,7 +58,7 @@ public final class TrimCheckpoints {
         }
         return segmentEndingAt(streamId, endOffset)
                 .map(segment -> readWithChain(segment).thenApply(Optional::of))
-                .orElseGet(() -> retryIfCorrupt(() -> readCopy(streamId, endOffset), MAX_READ_ATTEMPTS));
+                .orElseGet(() -> intactCopy(streamId, endOffset));
     }
 
     private CompletableFuture<SegmentCheckpoint> readWithChain(StreamSegment last) {
@@ -114,7 +114,7 @@ public final class TrimCheckpoints {
     /** Without a copy, the stream continues with the newer blocks, so that the loss of an older object does not stop it. */
     private CompletableFuture<SegmentCheckpoint> copyOr(
             StreamSegment last, SegmentCheckpoint partial, long lostEndOffset) {
-        return retryIfCorrupt(() -> readCopy(last.streamId(), last.endOffset()), MAX_READ_ATTEMPTS)
+        return intactCopy(last.streamId(), last.endOffset())
                 .thenApply(copy -> copy.orElseGet(() -> {
                     LOG.warn(
                             "The producer state of {} below offset {} is lost; retries of producers that have not written since then are not recognized as duplicates",
@@ -192,6 +192,18 @@ public final class TrimCheckpoints {
         return encoder.finish().body();
     }
 
+    /** As with Kafka's producer snapshots, a corrupt one does not keep its partition offline. */
+    private CompletableFuture<Optional<SegmentCheckpoint>> intactCopy(long streamId, long endOffset) {
+        return retryIfCorrupt(() -> readCopy(streamId, endOffset), MAX_READ_ATTEMPTS)
+                .exceptionally(error -> {
+                    LOG.warn(
+                            "Opening {} without its earlier producer state: {}",
+                            metadata.nameOf(streamId),
+                            requireDamage(error).getMessage());
+                    return Optional.empty();
+                });
+    }
+
     /** The result is empty if an earlier release trimmed the stream, or if its metadata was rebuilt. */
     private CompletableFuture<Optional<SegmentCheckpoint>> readCopy(long streamId, long endOffset) {
         String key = ObjectKeys.checkpointKey(streamId, endOffset);
@@ -212,8 +224,7 @@ public final class TrimCheckpoints {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "Checkpoint " + ObjectKeys.checkpointKey(streamId, endOffset) + " in " + store.describe()
-                            + " is corrupt. It contains no records; delete it to open " + metadata.nameOf(streamId)
-                            + " without its producer state",
+                            + " is corrupt. It contains no records",
                     e);
         }
     }

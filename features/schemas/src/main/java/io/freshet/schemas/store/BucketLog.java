@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The commits in the bucket, one object for each revision. Objects are never replaced or deleted. Thread-safe. */
+/** The commits in the bucket, one object for each revision. Intact objects are never replaced or deleted. Thread-safe. */
 final class BucketLog {
     private static final int KEYS_PER_PAGE = 1000;
 

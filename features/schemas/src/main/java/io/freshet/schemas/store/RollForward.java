@@ -38,7 +38,6 @@ final class RollForward {
     private final long startRevision;
     private String listedTo;
     private boolean hasMore = true;
-    private boolean hasStartObject;
 
     private RollForward(BucketLog log, QuorumCopy quorum, Scheduler scheduler, BooleanSupplier isClosed) {
         this.log = log;
@@ -46,7 +45,7 @@ final class RollForward {
         this.scheduler = scheduler;
         this.isClosed = isClosed;
         this.startRevision = quorum.head().revision();
-        this.listedTo = RegistryObjects.key(Math.max(0, startRevision - 1));
+        this.listedTo = RegistryObjects.key(startRevision);
     }
 
     /** Completes when this node has applied every commit that was in the bucket at the call. */
@@ -96,7 +95,7 @@ final class RollForward {
         for (ObjectStat object : page.objects()) {
             listedTo = object.key();
             long revision = RegistryObjects.revision(object.key());
-            hasStartObject |= revision == startRevision;
+
             if (revision > startRevision) {
                 listed.add(object);
             }
@@ -131,13 +130,6 @@ final class RollForward {
     }
 
     private void report() {
-        if (startRevision > 0 && !hasStartObject) {
-            LOG.error(
-                    "The schema registry object {} is missing. The cluster still has all schemas, but a rebuild would"
-                            + " lose some; {}",
-                    RegistryObjects.key(startRevision),
-                    RegistryObjects.REMEDY);
-        }
         long revision = quorum.head().revision();
         if (revision > startRevision) {
             LOG.info("Rolled the schema registry forward from revision {} to {}", startRevision, revision);
