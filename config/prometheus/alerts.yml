@@ -53,6 +53,13 @@ groups:
         annotations:
           summary: "{{ $value }} partitions have a leader that does not serve them"
           description: Search the broker logs for "Failed to open", which gives the cause. The alert also fires if a broker is not scraped.
+      - alert: FreshetRequestsFailing
+        expr: freshet_partitions_failing > 0
+        for: 1m
+        labels: {severity: critical, check: requests}
+        annotations:
+          summary: "Requests for {{ $value }} partitions or coordinators keep failing on {{ $labels.instance }}"
+          description: freshet status and the broker's log show the last cause.
       - alert: FreshetWalFailed
         expr: freshet_storage_wal_failed > 0
         for: 30s

@@ -50,6 +50,11 @@ public interface KafkaRequest extends Caller {
         return ResponseMemory.unlimited();
     }
 
+    /** Where the handler reports the causes of failures. */
+    default RequestWatch watch() {
+        return RequestWatch.NONE;
+    }
+
     /** Sends the response. {@link SlicedRecords} in it are released when they are written or the connection closes. */
     void respond(AbstractResponse response);
 

@@ -228,6 +228,7 @@ final class BrokerWiring {
                         quorum.wiring::describeQuorum,
                         failover::text,
                         replicaWarning::all,
+                        kafka.outcomes()::failing,
                         kafka.check()));
 
         watchForFailures(quorum, registration, wal);
@@ -395,7 +396,7 @@ final class BrokerWiring {
                         kafka.retentionGuards(),
                         kafka.recordPolicies(),
                         kafka.topicControllers(),
-                        kafka.produce()::install,
+                        kafka::installProduceStage,
                         kafka::routeWrites,
                         kafka::routeFetches,
                         kafka::useShareStarts),

@@ -24,6 +24,7 @@ import io.freshet.broker.offsets.DeleteRecordsHandler;
 import io.freshet.broker.offsets.DescribeProducersHandler;
 import io.freshet.broker.offsets.ListOffsetsHandler;
 import io.freshet.broker.offsets.OffsetForLeaderEpochHandler;
+import io.freshet.broker.outcome.RequestOutcomes;
 import io.freshet.broker.partition.KafkaTime;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.MovingPartitions;
@@ -67,6 +68,7 @@ import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
@@ -113,6 +115,7 @@ final class KafkaWiring {
     private @Nullable TopicControllers topicControllers;
     private @Nullable ClientQuotas clientQuotas;
     private @Nullable PartitionLogs leased;
+    private @Nullable RequestOutcomes outcomes;
 
     KafkaWiring(
             ServerConfig config,
@@ -139,8 +142,17 @@ final class KafkaWiring {
         return retentionGuards;
     }
 
-    ProduceHandler produce() {
-        return Objects.requireNonNull(produce);
+    /** Relayed batches reach their leader without passing {@link #check}. */
+    void installProduceStage(ProduceHandler.FeatureStage stage, UnaryOperator<RequestHandler> factory) {
+        Objects.requireNonNull(produce).install(stage, next -> {
+            RequestHandler relayed =
+                    stage == ProduceHandler.FeatureStage.RELAY ? outcomes().watching(next) : next;
+            return factory.apply(request -> (request.isRelayed() ? relayed : next).handle(request));
+        });
+    }
+
+    RequestOutcomes outcomes() {
+        return Objects.requireNonNull(outcomes, "the partitions are not open");
     }
 
     void routeWrites(WriteRouter installed) {
@@ -192,7 +204,10 @@ final class KafkaWiring {
     /** What requests come to first: the router, behind the quotas of clients and the coordinators' lease check. */
     RequestHandler check() {
         PartitionLogs partitions = Objects.requireNonNull(leased, "the partitions are not open");
-        return new QuotaGate(clientQuotas(), runtime.meters(), new LeaseGate(partitions, runtime.scheduler(), router));
+        return new QuotaGate(
+                clientQuotas(),
+                runtime.meters(),
+                outcomes().watching(new LeaseGate(partitions, runtime.scheduler(), router)));
     }
 
     /** The quotas of clients, once {@link #start} has returned. */
@@ -238,6 +253,10 @@ final class KafkaWiring {
                         moving));
         metadata.addListener(partitions);
         metadata.addListener(traffic);
+        outcomes = new RequestOutcomes(
+                config.nodeId(), metadata::image, partitions::lastFailure, runtime.clock(), runtime.meters());
+        var checking = runtime.scheduler().scheduleRepeatedly(RequestOutcomes.PERIOD_MS, outcomes::check);
+        opened.add("request outcomes", checking::cancel);
         Counter slotsRead = runtime.meters().counter(SealedWals.SLOTS_READ);
         Waiting.whileProgressing(
                 "Opening partitions",

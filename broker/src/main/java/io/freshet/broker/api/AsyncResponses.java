@@ -63,6 +63,7 @@ public final class AsyncResponses {
         } else {
             LOG.debug("{} from {} failed with {}", request.header(), request.connectionId(), code, error);
         }
+        request.watch().failed(null, error);
         AbstractResponse response = errorResponse(request, error);
         if (response == null) {
             request.disconnect(request.header().apiKey() + " failed with " + code

@@ -3,6 +3,7 @@ package io.freshet.broker.api;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestWatch;
 import io.freshet.protocol.ResponseMemory;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -119,5 +120,10 @@ public abstract class DelegatingRequest implements KafkaRequest {
     @Override
     public void markAsBulk() {
         delegate.markAsBulk();
+    }
+
+    @Override
+    public RequestWatch watch() {
+        return delegate.watch();
     }
 }

@@ -96,6 +96,11 @@ public final class KafkaErrors {
         };
     }
 
+    /** Whether the leaders of partitions serve the API. */
+    public static boolean isOfRecords(ApiKeys api) {
+        return OF_RECORDS.contains(api);
+    }
+
     /** The code of a failed command, future wrappers taken off. */
     public static Errors codeOf(Throwable error) {
         Throwable cause = FreshetException.unwrap(error);

@@ -49,7 +49,7 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
     }
 
     /** The internal topic of the coordinator that serves the request; null if none does. */
-    private static @Nullable String coordinatorTopic(KafkaRequest request) {
+    public static @Nullable String coordinatorTopic(KafkaRequest request) {
         return switch (request.header().apiKey()) {
             case OFFSET_COMMIT,
                     OFFSET_FETCH,

@@ -163,6 +163,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         /** Kafka logs each failure as an error, which an interruption by a shutdown is not. */
         private void fail(Throwable error) {
             if (!closed) {
+                log.noteFailure(error);
                 term.unlessOver(() -> done.completeExceptionally(error));
             }
         }

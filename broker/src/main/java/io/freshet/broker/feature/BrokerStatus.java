@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.feature;
 
+import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.protocol.ConnectedClient;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.wal.s3.StoreStatus;
@@ -27,6 +28,7 @@ public record BrokerStatus(
         Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum,
         Supplier<Optional<String>> failoverWarning,
         Supplier<List<ReplicaShortfall>> replicaShortfalls,
+        Supplier<List<FailingPartition>> failingPartitions,
         RequestHandler requests) {
     /** What to do about a WAL that cannot fail over. */
     public static final String FAILOVER_ADVICE =

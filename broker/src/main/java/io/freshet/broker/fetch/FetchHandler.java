@@ -48,7 +48,7 @@ public final class FetchHandler implements RequestHandler {
     public static final int DEFAULT_MAX_BYTES = 57_671_680;
 
     /** The maximum wait of an empty fetch. Its client may request a wait of weeks, or may have disconnected. */
-    static final int MAX_WAIT_MS = 30_000;
+    public static final int MAX_WAIT_MS = 30_000;
 
     /** The heap that a session may use for partitions that it cannot read. Otherwise, a client could fill the heap with made-up ones. */
     private static final int MAX_FAILED_SESSION_BYTES = 32 << 10;
@@ -124,6 +124,7 @@ public final class FetchHandler implements RequestHandler {
         int limitBytes = Math.min(body.maxBytes(), maxBytes);
         int waitMs = Math.min(body.maxWait(), MAX_WAIT_MS);
         FetchLimits limits = new FetchLimits(Math.min(body.minBytes(), limitBytes), limitBytes, waitMs, memory);
+        request.watch().fetches(wanted);
         waiting.incrementAndGet();
         new PendingFetch(
                         wanted,

@@ -4,6 +4,7 @@ package io.freshet.broker.fetch;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.protocol.RequestWatch;
 import io.freshet.protocol.ResponseMemory;
 import io.freshet.protocol.SlicedRecords;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -25,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  * that waiting for more never reads anything twice. Written by one thread at a time: the pass of its {@link PendingFetch},
  * or the one read of that pass.
  */
-final class PartitionFetch {
+final class PartitionFetch implements RequestWatch.FetchedPartition {
+    private static final Throwable NO_MEMORY = new TimeoutException("The memory for responses is exhausted");
+    private static final Throwable READ_ABANDONED = new TimeoutException("The read does not complete");
+    private static final Throwable NO_RECORDS = new TimeoutException("The response is empty although records exist");
+
     private final RequestedPartition wanted;
     private final ResponseMemory.Account memory;
     private final List<SharedBytes> slices = new ArrayList<>();
@@ -36,6 +42,9 @@ final class PartitionFetch {
     private int sizeBytes;
     private int lateBytes;
     private boolean isFull;
+    private boolean wasFirst;
+    private volatile boolean isReading;
+    private @Nullable Throwable cause;
 
     PartitionFetch(RequestedPartition wanted, ResponseMemory.Account memory) {
         this.memory = memory;
@@ -60,8 +69,13 @@ final class PartitionFetch {
             error = source.error();
         } catch (RuntimeException e) {
             source = null;
-            error = KafkaErrors.recordCodeOf(e);
+            fail(e);
         }
+    }
+
+    private void fail(Throwable failure) {
+        cause = failure;
+        error = KafkaErrors.recordCodeOf(failure);
     }
 
     /** Checks a local partition again, because it may have moved during a wait. Records that were read stay in the response. */
@@ -91,15 +105,50 @@ final class PartitionFetch {
         return source;
     }
 
-    TopicIdPartition id() {
+    @Override
+    public TopicIdPartition id() {
         return wanted.id();
+    }
+
+    @Override
+    public long fetchOffset() {
+        return wanted.fetch().fetchOffset;
+    }
+
+    @Override
+    public boolean isReading() {
+        return isReading;
+    }
+
+    @Override
+    public boolean isServed() {
+        return sizeBytes > 0 || (!isDecided() && !hasUnreadRecords());
+    }
+
+    private boolean hasUnreadRecords() {
+        return source instanceof LocalSource local ? local.hasMore(nextOffset) : opened().isLoading(nextOffset);
+    }
+
+    @Override
+    public @Nullable Throwable failure(boolean isResponseEmpty) {
+        if (error != Errors.NONE) {
+            return cause != null ? cause : error.exception();
+        }
+        if (isDecided() || (isFull && !wasFirst && !isResponseEmpty)) {
+            return null;
+        }
+        if (memory.wasDenied()) {
+            return NO_MEMORY;
+        }
+        return isReading ? READ_ABANDONED : NO_RECORDS;
     }
 
     Errors error() {
         return error;
     }
 
-    int sizeBytes() {
+    @Override
+    public int sizeBytes() {
         return sizeBytes;
     }
 
@@ -143,6 +192,8 @@ final class PartitionFetch {
 
     /** Begins to read on; complete at once for the tail. */
     CompletableFuture<StreamRead> read(int maxBytes, boolean minOneBatch) {
+        isReading = true;
+        wasFirst |= minOneBatch;
         try {
             if (sizeBytes == 0 && source instanceof LocalSource local) {
                 local.beforeFirstRead();
@@ -198,9 +249,10 @@ final class PartitionFetch {
 
     /** Takes over what a read gave, or its failure. */
     void take(@Nullable StreamRead read, @Nullable Throwable failure, boolean minOneBatch) {
+        isReading = false;
         if (failure != null || read == null) {
             if (sizeBytes == 0) {
-                error = failure == null ? Errors.UNKNOWN_SERVER_ERROR : KafkaErrors.recordCodeOf(failure);
+                fail(failure == null ? Errors.UNKNOWN_SERVER_ERROR.exception() : failure);
             }
             isFull = true;
         } else if (read.batches().isEmpty() && read.endOffset() >= nextOffset) {
@@ -236,7 +288,7 @@ final class PartitionFetch {
                 })
                 .exceptionally(failure -> {
                     release();
-                    error = KafkaErrors.recordCodeOf(failure);
+                    fail(failure);
                     return null;
                 });
     }
@@ -280,6 +332,7 @@ final class PartitionFetch {
     void release() {
         slices.forEach(SharedBytes::release);
         slices.clear();
+        nextOffset = fetchOffset();
         sizeBytes = 0;
         lateBytes = 0;
     }

@@ -41,6 +41,7 @@ public final class FreshetMeters {
                         freshet_tls_certificate_expiry_seconds | listener | Time until the first certificate of the listener's chain expires; negative afterward
                         freshet_tls_certificate_validity_seconds | listener | Length of that certificate's validity period
                         freshet_tls_renewal_rejected | listener | 1 while the listener keeps its old keys and certificates because the new ones cannot be used
+                        freshet_partitions_failing | | Partitions, including those of coordinators, whose requests have failed or hung on this broker for 30 seconds
                         freshet_peers_unreachable | | Active brokers that this broker cannot connect to, or that deny its requests
                         """),
                 MetricGroup.of("Block WAL", """

@@ -74,6 +74,9 @@ public final class ListOffsetsHandler implements RequestHandler {
                 TopicPartition id = new TopicPartition(topic.name(), partition.partitionIndex());
                 pending.add((isVisible.test(topic.name()) ? find(body, id, partition) : hidden(id))
                         .handle((found, failure) -> {
+                            if (failure != null) {
+                                request.watch().failed(id, failure);
+                            }
                             fill(response, found, failure, body.version());
                             return null;
                         }));

@@ -56,6 +56,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final RewriteCounter rewrites;
     private final long openedNanos;
     private volatile long cleanedEndOffset;
+    private volatile @Nullable LastFailure lastFailure;
     private volatile AppendState appendState = AppendState.OPEN;
 
     /** Whether appends are accepted. */
@@ -328,8 +329,20 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                 : stream.read(offset, maxBytes, endOffset, minOneBatch);
         return read.isDone() && !read.isCompletedExceptionally()
                 ? read
-                : read.exceptionallyCompose(
-                        error -> CompletableFuture.failedFuture(outOfRangeIfTrimmed(offset, error)));
+                : read.exceptionallyCompose(error -> {
+                    noteFailure(error);
+                    return CompletableFuture.failedFuture(outOfRangeIfTrimmed(offset, error));
+                });
+    }
+
+    @Override
+    public void noteFailure(Throwable cause) {
+        lastFailure = new LastFailure(cause, context.clock().nanoTime());
+    }
+
+    @Nullable
+    LastFailure lastFailure() {
+        return lastFailure;
     }
 
     /** Retention may have overtaken the read. */

@@ -118,4 +118,7 @@ public interface PartitionLog {
             long logStartOffset,
             CompletableFuture<Long> durable,
             boolean duplicate) {}
+
+    /** Keeps {@code cause} as the partition's {@link LastFailure}. */
+    default void noteFailure(Throwable cause) {}
 }

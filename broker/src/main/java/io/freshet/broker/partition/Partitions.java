@@ -91,6 +91,13 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
                 && context.clock().nanoTime() - slot.createdAtNs < ARRIVAL_NS;
     }
 
+    public Optional<LastFailure> lastFailure(TopicPartition id) {
+        return Optional.ofNullable(slots.get(id)).map(slot -> {
+            Partition partition = slot.partition;
+            return partition == null ? slot.openFailure : partition.lastFailure();
+        });
+    }
+
     /** Where a feature restricts changes to partitions. */
     public WriteRules writeRules() {
         return context.rules();
@@ -221,6 +228,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         opening.whenComplete((stream, error) -> {
             if (error != null) {
                 LOG.warn("Failed to open {}; retrying in {} ms", slot.id, REOPEN_DELAY_MS, error);
+                slot.openFailure = new LastFailure(error, context.clock().nanoTime());
                 ErrorKind kind = FreshetException.of(error).kind();
                 slot.isDamaged = kind == ErrorKind.CORRUPT || kind == ErrorKind.MISSING;
                 reopenLater(slot);
@@ -236,6 +244,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
             partition = Partition.open(slot.id, stream, context);
         } catch (RuntimeException e) {
             LOG.error("Failed to open {} because its state could not be rebuilt", slot.id, e);
+            slot.openFailure = new LastFailure(e, context.clock().nanoTime());
             stream.close(false);
             reopenLater(slot);
             return;
@@ -306,6 +315,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         private final long createdAtNs;
         private final AtomicBoolean hasArrived = new AtomicBoolean();
         private volatile @Nullable Partition partition;
+        private volatile @Nullable LastFailure openFailure;
         private volatile boolean isDamaged;
         private volatile boolean closed;
         private volatile boolean deleted;

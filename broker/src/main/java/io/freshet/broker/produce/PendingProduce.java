@@ -238,6 +238,9 @@ final class PendingProduce {
             failure = error;
             Errors code = KafkaErrors.recordCodeOf(error);
             onFailure.accept(code);
+            if (partition != null) {
+                request.watch().failed(partition, error);
+            }
             if (code == Errors.UNKNOWN_SERVER_ERROR) {
                 LOG.error("Unexpected error while appending to {}", partition, error);
             }

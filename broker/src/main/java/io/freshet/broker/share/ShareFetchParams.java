@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
+import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestWatch;
 import io.freshet.protocol.ResponseMemory;
 import java.util.Optional;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -13,14 +15,10 @@ final class ShareFetchParams extends FetchParams {
 
     private final int maxRecords;
     private final ResponseMemory.Account memory;
+    private final RequestWatch watch;
 
     ShareFetchParams(
-            int waitMs,
-            int minBytes,
-            int maxBytes,
-            int maxRecords,
-            FetchIsolation isolation,
-            ResponseMemory.Account memory) {
+            int waitMs, int minBytes, int maxBytes, int maxRecords, FetchIsolation isolation, KafkaRequest request) {
         super(
                 FetchRequest.CONSUMER_REPLICA_ID,
                 NO_REPLICA_EPOCH,
@@ -31,7 +29,12 @@ final class ShareFetchParams extends FetchParams {
                 Optional.empty(),
                 true);
         this.maxRecords = maxRecords;
-        this.memory = memory;
+        this.memory = request.responseMemory();
+        this.watch = request.watch();
+    }
+
+    static RequestWatch watch(FetchParams params) {
+        return params instanceof ShareFetchParams share ? share.watch : RequestWatch.NONE;
     }
 
     static ResponseMemory.Account memory(FetchParams params) {

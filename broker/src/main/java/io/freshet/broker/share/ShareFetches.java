@@ -200,7 +200,7 @@ final class ShareFetches {
                 Math.min(data.maxBytes(), maxBytes),
                 data.maxRecords(),
                 isolationOf(data.groupId()),
-                request.responseMemory());
+                request);
         return partitions
                 .manager()
                 .fetchMessages(

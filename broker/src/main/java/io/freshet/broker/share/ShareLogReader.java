@@ -87,7 +87,7 @@ final class ShareLogReader implements LogReader {
                             id,
                             offsets.getOrDefault(id, 0L),
                             maxBytes.getOrDefault(id, params.maxBytes),
-                            params.isolation,
+                            params,
                             budget)
                     .exceptionally(failure -> new LogReadResult(KafkaErrors.recordCodeOf(failure)));
             all = all.thenCombine(one, (results, result) -> {
@@ -121,15 +121,19 @@ final class ShareLogReader implements LogReader {
     }
 
     private CompletableFuture<LogReadResult> read(
-            TopicIdPartition id, long offset, int maxBytes, FetchIsolation isolation, Budget budget) {
+            TopicIdPartition id, long offset, int maxBytes, FetchParams params, Budget budget) {
         try {
             PartitionQueries log = partitions.require(id.topicPartition(), id.topicId(), Optional.empty());
             if (offset < log.logStartOffset() || log.isBeyondEnd(offset)) {
                 return CompletableFuture.completedFuture(new LogReadResult(Errors.OFFSET_OUT_OF_RANGE));
             }
-            long end = ShareLogMetadata.endOffset(log, isolation);
+            long end = ShareLogMetadata.endOffset(log, params.isolation);
             Limits limits = budget.take(end - offset, maxBytes);
-            return read(log, offset, limits, end, isolation);
+            CompletableFuture<LogReadResult> read = read(log, offset, limits, end, params.isolation);
+            if (limits.offsets > 0) {
+                ShareFetchParams.watch(params).reads(id.topicPartition(), offset, read);
+            }
+            return read;
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

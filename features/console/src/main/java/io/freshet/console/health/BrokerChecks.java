@@ -3,7 +3,9 @@ package io.freshet.console.health;
 
 import io.freshet.broker.config.Secrets;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -24,11 +27,13 @@ import org.apache.kafka.image.TopicImage;
 /** The problems that only this broker can see. Thread-safe. */
 final class BrokerChecks {
     private static final long PROBE_TIMEOUT_MS = 5_000;
+    private static final int MAX_LISTED_TOPICS = 5;
     private static final Set<String> FAILURES = Set.of("unavailable", "throttled", "indeterminate", "denied");
     private static final String STORE_ADVICE = "Check the store, this broker's access to it, and the errors in its log";
 
     private final FeatureContext context;
     private final Supplier<List<String>> complaints;
+    private final Supplier<List<FailingPartition>> failing;
     private final int id;
     private final MeterChecks meters;
     private final BusiestTopics busiest;
@@ -46,9 +51,10 @@ final class BrokerChecks {
             Set<TopicPartition> closed,
             long staysClosed) {}
 
-    BrokerChecks(FeatureContext context, Supplier<List<String>> complaints) {
+    BrokerChecks(FeatureContext context, BrokerStatus status) {
         this.context = context;
-        this.complaints = complaints;
+        this.complaints = status.problems();
+        this.failing = status.failingPartitions();
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
         this.busiest = new BusiestTopics(context.topics().traffic()::all);
@@ -123,6 +129,7 @@ final class BrokerChecks {
                         id,
                         "Broker " + id + ": " + complaint,
                         "Check the broker's log and see docs/operations/troubleshooting.md#what-each-failure-does")));
+        problems.addAll(requestProblems(id, failing.get()));
         Sample last = sample;
         if (last.staysClosed > 0) {
             problems.add(Problem.bad(
@@ -135,6 +142,34 @@ final class BrokerChecks {
             found.ifPresent(problems::add);
             return problems;
         });
+    }
+
+    /** Each listed topic is a separate problem, because a user may be allowed to describe only some. */
+    static List<Problem> requestProblems(int brokerId, List<FailingPartition> failing) {
+        String advice = "Fix the cause, or look for it in the log of broker " + brokerId
+                + ". See docs/operations/troubleshooting.md#requests-keep-failing";
+        Map<String, List<FailingPartition>> byTopic = failing.stream()
+                .collect(Collectors.groupingBy(FailingPartition::topic, TreeMap::new, Collectors.toList()));
+        List<Problem> problems = new ArrayList<>();
+        byTopic.values().stream().limit(MAX_LISTED_TOPICS).forEach(ofTopic -> {
+            FailingPartition last = ofTopic.get(ofTopic.size() - 1);
+            long count = ofTopic.stream().filter(one -> one.partition() >= 0).count();
+            String what =
+                    last.what() + (count > 1 ? ". In total, " + count + " partitions of the topic fail there" : "");
+            problems.add(
+                    last.topic().isEmpty()
+                            ? Problem.bad("requests", brokerId, what, advice)
+                            : Problem.bad("requests", last.topic(), what, advice)
+                                    .ofTopic());
+        });
+        if (byTopic.size() > MAX_LISTED_TOPICS) {
+            problems.add(Problem.bad(
+                    "requests",
+                    brokerId,
+                    "In total, requests for " + byTopic.size() + " topics keep failing on broker " + brokerId,
+                    advice));
+        }
+        return problems;
     }
 
     /** An idle broker sends no requests that could fail, so this sends one. */

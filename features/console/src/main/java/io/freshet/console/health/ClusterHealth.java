@@ -63,7 +63,7 @@ public final class ClusterHealth implements AutoCloseable {
         this.context = context;
         this.executor = executor;
         this.events = new EventLog(context.metadata());
-        this.broker = new BrokerChecks(context, status.problems());
+        this.broker = new BrokerChecks(context, status);
         this.cluster = new ClusterChecks(
                 context.metadata(), status, events, context.services().clock());
         this.backupUrl = context.config().kafka().getString(BackupCheck.URL_CONFIG);
