@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /** The URI of a store in Google Cloud Storage or Azure Blob Storage. Its location is the one that Iceberg's engines use. */
 final class CloudUri {
     private static final Set<String> PARAMETERS =
-            new TreeSet<>(Set.of("endpoint", "maxConcurrency", "attemptTimeoutMs", "maxAttempts"));
+            new TreeSet<>(Set.of("endpoint", "profile", "maxConcurrency", "attemptTimeoutMs", "maxAttempts"));
     private static final Pattern GOOGLE = Pattern.compile("(?<bucket>[a-z0-9][a-z0-9._-]{1,220}[a-z0-9])");
 
     /** The domain receives the credentials, so it must be one of Microsoft's. */
@@ -37,6 +37,7 @@ final class CloudUri {
     private final StoreAddress address;
     private final int maxConnections;
     private final Duration timeout;
+    private final Optional<String> profile;
 
     /** @throws io.freshet.common.FreshetException INVALID if the URI is malformed */
     CloudUri(StoreUri uri) {
@@ -58,6 +59,7 @@ final class CloudUri {
             throw StoreUri.invalid("Object store parameter endpoint has a user or a query; " + uri.credentialsAdvice());
         }
         address = StoreAddress.of(uri.scheme() + "://" + (parts[0] + "/" + keyPrefix).replaceFirst("/$", ""), endpoint);
+        profile = uri.text("profile");
         maxConnections = ObjectStores.maxConnections(uri);
         timeout = Duration.ofMillis(ObjectStores.attemptTimeoutMs(uri));
     }
@@ -76,8 +78,16 @@ final class CloudUri {
 
     StoreDriver open(Map<String, String> environment, Retries retries, RequestMeter meter, Clock clock) {
         String bucket = authority.group("bucket");
-        RestSettings settings =
-                new RestSettings(address.name(), endpoint(), bucket, keyPrefix, maxConnections, timeout, environment);
+        RestSettings settings = new RestSettings(
+                address.name(),
+                endpoint(),
+                bucket,
+                keyPrefix,
+                maxConnections,
+                timeout,
+                profile.map(name ->
+                                (isAzure ? ProfileVariables.AZURE : ProfileVariables.GOOGLE).select(name, environment))
+                        .orElse(environment));
         return new RestDriver(
                 settings,
                 isAzure ? new AzureApi(bucket, clock) : new GcsApi(bucket),

@@ -38,9 +38,9 @@ import java.util.TreeSet;
  *       {@code maxConcurrency} (eight per processor, 64 to 256, for reads and as many for all else), {@code attemptTimeoutMs} (10000, besides a second for every MiB),
  *       {@code partSizeMiB} (64; bodies above two parts go up in parts), {@code partConcurrency} (4), {@code encryption} (what
  *       the bucket does; AES256, aws:kms, aws:kms:dsse) and {@code kmsKey} (the account's own). Credentials
- *       come from the SDK's default chain, never from the URI;
+ *       come from the AWS profile in {@code profile} or the SDK's default chain, never from the URI;
  *   <li>{@code gs://bucket/prefix} and {@code abfss://container@account.dfs.core.windows.net/prefix}, with {@code endpoint},
- *       {@code maxConcurrency} and {@code attemptTimeoutMs}. Credentials come from the environment;
+ *       {@code maxConcurrency} and {@code attemptTimeoutMs}. Credentials come from the environment, selected by {@code profile};
  *   <li>{@code memory:name}, empty each time it is opened.
  * </ul>
  *
@@ -54,6 +54,7 @@ public final class ObjectStores {
             "region",
             "pathStyle",
             "prefix",
+            "profile",
             "checksum",
             "client",
             "maxConcurrency",
@@ -126,7 +127,7 @@ public final class ObjectStores {
             StoreUri parsed, Map<String, String> environment, Retries retries, RequestMeter meter, Clock clock) {
         return switch (parsed.scheme()) {
             case "file" -> FileDriver.open(fileSettings(parsed), clock);
-            case "s3" -> S3Driver.open(s3Settings(parsed), retries, meter);
+            case "s3" -> S3Driver.open(s3Settings(parsed), parsed.text("profile"), retries, meter);
             case StoreUri.GOOGLE, StoreUri.AZURE -> new CloudUri(parsed).open(environment, retries, meter, clock);
             default -> new MemoryDriver(memoryName(parsed), clock);
         };

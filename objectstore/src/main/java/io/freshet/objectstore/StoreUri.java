@@ -107,7 +107,8 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
                         "a workload or managed identity, " + AzureCredentials.SHARED_KEY + " or "
                                 + AzureCredentials.SAS;
                     default -> "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role";
-                };
+                }
+                + "; profile=NAME selects other credentials for this store";
     }
 
     /** What the keys of a store at {@code path} begin with, including the final slash. */

@@ -83,7 +83,7 @@ class CloudCredentialsTest implements Clock {
 
     private void open(String location, Map<String, String> environment) {
         store = ObjectStores.open(
-                location + "?maxAttempts=1&endpoint=" + server.url(),
+                location + (location.contains("?") ? "&" : "?") + "maxAttempts=1&endpoint=" + server.url(),
                 environment,
                 fixture.meters,
                 this,
@@ -129,6 +129,33 @@ class CloudCredentialsTest implements Clock {
         tokenStatus = 503;
         elapsedSeconds = 6_000;
         assertFails(store.put("k", List.of()), ErrorKind.UNAVAILABLE);
+    }
+
+    @Test
+    void aProfileHasItsOwnCredentialsAndNeverFallsBack() {
+        Map<String, String> environment = Map.of(
+                GoogleCredentials.METADATA_HOST,
+                tokens.address(),
+                GoogleCredentials.ACCESS_TOKEN,
+                "usual",
+                GoogleCredentials.ACCESS_TOKEN + "_OFF_SITE",
+                "own",
+                AzureCredentials.METADATA_HOST,
+                tokens.url(),
+                AzureCredentials.SHARED_KEY,
+                "a2V5",
+                AzureCredentials.CLIENT_ID + "_OFF_SITE",
+                "client");
+        open(GOOGLE + "?profile=off-site", environment);
+        assertThat(use()).isEqualTo("Bearer own");
+        store.close();
+        open(AZURE + "?profile=off-site", environment);
+        assertThat(use()).isEqualTo("Bearer t1");
+
+        assertThatThrownBy(() -> open(GOOGLE + "?profile=other", environment))
+                .hasMessageContaining("set GOOGLE_APPLICATION_CREDENTIALS_OTHER");
+        assertThatThrownBy(() -> open(AZURE + "?profile=other", environment))
+                .hasMessageContaining("set AZURE_STORAGE_KEY_OTHER");
     }
 
     @Test

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
@@ -65,12 +67,29 @@ public final class S3Driver implements StoreDriver {
         this.listing = new OrderedListing(client, settings, partRetries, meter);
     }
 
-    /** Opens the store with the SDK's default credential chain. Sends no request yet. */
-    public static S3Driver open(S3Settings settings, Retries partRetries, RequestMeter meter) {
-        AwsCredentialsProvider credentials = DefaultCredentialsProvider.builder()
-                .asyncCredentialUpdateEnabled(true)
-                .build();
+    /** Opens the store with the credentials of {@code profile} alone, or else with the SDK's default chain. Sends no request yet. */
+    public static S3Driver open(
+            S3Settings settings, Optional<String> profile, Retries partRetries, RequestMeter meter) {
+        AwsCredentialsProvider credentials = profile.map(name -> ofProfile(settings, name))
+                .orElseGet(() -> DefaultCredentialsProvider.builder()
+                        .asyncCredentialUpdateEnabled(true)
+                        .build());
         return open(settings, credentials, partRetries, meter);
+    }
+
+    private static AwsCredentialsProvider ofProfile(S3Settings settings, String name) {
+        String problem = "it is not defined";
+        try {
+            if (ProfileFile.defaultProfileFile().profile(name).isPresent()) {
+                return ProfileCredentialsProvider.create(name);
+            }
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        throw new FreshetException(
+                ErrorKind.INVALID,
+                "Cannot use the AWS profile '" + name + "' for " + settings.describe() + ": " + problem
+                        + "; check ~/.aws/credentials and ~/.aws/config, or AWS_SHARED_CREDENTIALS_FILE and AWS_CONFIG_FILE");
     }
 
     /** Opens the store with {@code ownedCredentials}, which are closed with it. Sends no request yet. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 
 /**
- * Where an S3 store is and how to talk to it. Credentials are not here: they come from the SDK's default chain
+ * Where an S3 store is and how to talk to it. Credentials are not here: they come from a profile or the SDK's default chain
  * (environment, system properties, profile files, web identity, container and instance roles).
  *
  * @param bucket name of the bucket
@@ -66,7 +66,10 @@ public record S3Settings(
     }
 
     String describe() {
-        String where = endpoint == null ? "" : " at " + endpoint.getScheme() + "://" + endpoint.getAuthority();
+        String where = endpoint == null
+                ? ""
+                : " at " + endpoint.getScheme() + "://"
+                        + endpoint.getRawAuthority().replaceFirst(".*@", "");
         return "s3://" + bucket + (keyPrefix.isEmpty() ? "" : "/" + keyPrefix) + where;
     }
 
