@@ -63,6 +63,9 @@ public final class FreshetVersion {
     /** Log start offsets beyond the uploaded records, and purges that start an erasure. */
     public static final short ERASURE = PAGED_INDEXES;
 
+    /** The commands that restore one topic from a backup. */
+    public static final short TOPIC_RESTORE = PAGED_INDEXES;
+
     /** Express WALs on the disks of voters, and a recorded default WAL. */
     public static final short REPLICATED_WAL = PAGED_INDEXES;
 

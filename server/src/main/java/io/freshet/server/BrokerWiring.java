@@ -52,6 +52,7 @@ import io.freshet.server.admission.MetadataBootstrap;
 import io.freshet.server.admission.StoreAdmission;
 import io.freshet.server.damage.ObjectAudit;
 import io.freshet.server.damage.RepairRoutes;
+import io.freshet.server.damage.TopicRestoreRoutes;
 import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.health.FencingHealth;
 import io.freshet.server.health.LeaseHealth;
@@ -206,6 +207,7 @@ final class BrokerWiring {
         http.gate().connect(context.cluster().peers(), context.endpoints().peerRequests());
         serveInspection(context, quorum.node, wal, bootstrap);
         new RepairRoutes(context, audit).register();
+        new TopicRestoreRoutes(context).register();
         UndoService.start(context, opened);
         Features features = opened.add("features of a failed start", new Features());
         features.start(context);

@@ -9,8 +9,11 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.metadata.command.TopicRestoreCommandTypes;
+import io.freshet.recovery.backup.TopicRestore;
 import io.freshet.recovery.repair.RepairedCluster;
 import io.freshet.server.damage.RepairRoutes;
+import io.freshet.server.damage.TopicRestoreRoutes;
 import io.freshet.server.inspect.StorageResponses;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -27,8 +30,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A client of the {@code /api/storage} endpoints of a running node. Blocks; used by one thread at a time. */
-final class NodeClient implements RepairedCluster {
+/** A client of the {@code /api/storage} endpoints of a running node. Blocks, and sends one request at a time. */
+final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
     private static final int PAGE = 1000;
     private static final int IDS_PER_REQUEST = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -188,6 +191,21 @@ final class NodeClient implements RepairedCluster {
         return request("/api/storage/repairs", repaired, RepairRoutes.Outcome.class);
     }
 
+    @Override
+    public long beginRestore(TopicRestoreCommandTypes.Begin begin) {
+        return request("/api/storage/restores", begin, Long.class);
+    }
+
+    @Override
+    public void appendRestored(TopicRestoreRoutes.Written written) {
+        request("/api/storage/restores/objects", written, JsonNode.class);
+    }
+
+    @Override
+    public void finishRestore(TopicRestoreCommandTypes.Finish finish) {
+        request("/api/storage/restores/finish", finish, JsonNode.class);
+    }
+
     private <T> T get(String path, Class<T> type) {
         return request("/api/storage" + path, type);
     }
@@ -197,7 +215,7 @@ final class NodeClient implements RepairedCluster {
     }
 
     /** @param body null for a GET request */
-    private <T> T request(String path, @Nullable Object body, Class<T> type) {
+    private synchronized <T> T request(String path, @Nullable Object body, Class<T> type) {
         try {
             NodeHttp.Response response = body == null
                     ? http.get(path, TIMEOUT)

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             DescribeCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            RestoreTopicCommand.class,
             FsckCommand.class,
             RepairCommand.class,
             MapCommand.class,

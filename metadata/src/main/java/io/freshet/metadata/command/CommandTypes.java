@@ -26,6 +26,7 @@ public record CommandTypes(Map<Short, CommandType<?, ?>> byId) {
                     WalCommandTypes.ALL,
                     CatalogCommandTypes.ALL,
                     UndoCommandTypes.ALL,
+                    TopicRestoreCommandTypes.ALL,
                     RegistryCommandTypes.ALL)
             .flatMap(List::stream)
             .toList());

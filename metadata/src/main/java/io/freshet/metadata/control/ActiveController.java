@@ -83,6 +83,7 @@ public final class ActiveController implements ClusterController {
         addPermissions(inputs);
         table.decide(QuotaCommandTypes.ALTER_CLIENT_QUOTAS, QuotaCommands::alter);
         addNodes(inputs, isVoter);
+        new TopicRestoreCommands(inputs, topics, configs).addTo(table);
         addStreams(inputs, new StateQueryHandler(queue, reader));
         addWals();
         table.handleAsync(

@@ -113,7 +113,10 @@ class CommandCodecTest {
                         "103 restoreRecords",
                         "104 purge",
                         "105 reportRetention",
-                        "106 moveStart");
+                        "106 moveStart",
+                        "110 beginTopicRestore",
+                        "111 appendRestoredObject",
+                        "112 finishTopicRestore");
     }
 
     @Test

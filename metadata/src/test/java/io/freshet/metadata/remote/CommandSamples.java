@@ -44,6 +44,7 @@ import io.freshet.metadata.command.RegistryCommandTypes;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.command.TokenCommandTypes;
 import io.freshet.metadata.command.TopicCommandTypes;
+import io.freshet.metadata.command.TopicRestoreCommandTypes;
 import io.freshet.metadata.command.UndoCommandTypes;
 import io.freshet.metadata.command.UserCommandTypes;
 import io.freshet.metadata.command.WalCommandTypes;
@@ -52,6 +53,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
@@ -271,6 +273,25 @@ final class CommandSamples extends DrawnValues {
                                 random.nextInt(),
                                 list(() -> new RegistryStore.Change(text(), random.nextBoolean() ? text() : null)))),
                         random.nextLong()),
+                new Sample<>(
+                        TopicRestoreCommandTypes.BEGIN,
+                        new TopicRestoreCommandTypes.Begin(
+                                text(),
+                                list(random::nextLong),
+                                random.nextInt(),
+                                random.nextInt(),
+                                random.nextLong(),
+                                Map.of(text(), text())),
+                        random.nextLong()),
+                new Sample<>(
+                        TopicRestoreCommandTypes.APPEND,
+                        new TopicRestoreCommandTypes.Append(
+                                text(), random.nextLong(), random.nextLong(), random.nextLong(), list(this::segment)),
+                        Done.DONE),
+                new Sample<>(
+                        TopicRestoreCommandTypes.FINISH,
+                        new TopicRestoreCommandTypes.Finish(text(), random.nextLong(), list(random::nextLong)),
+                        Done.DONE),
                 new Sample<>(BrokerCommandTypes.SKIP_PRODUCER_IDS, random.nextLong(), random.nextLong()),
                 new Sample<>(
                         UserCommandTypes.IMPORT_SCRAM_CREDENTIALS,
