@@ -8,6 +8,7 @@ import io.freshet.storage.StateBlock;
 import io.freshet.storage.format.BlockEntry;
 import io.freshet.storage.format.BlockHeader;
 import io.freshet.storage.format.ObjectFormat;
+import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.storage.inspect.ObjectInspector;
 import io.freshet.storage.inspect.ObjectLayout;
 import io.freshet.storage.inspect.ObjectName;
@@ -16,7 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.zip.CRC32C;
 
-/** Verifies every byte of a data object while it is copied, and fails with CORRUPT. Other objects are not checked. */
+/** Verifies every byte of a data object or checkpoint while it is read, and fails with CORRUPT. Other objects are not checked. */
 final class BlockChecksums {
     private final String name;
     private final Deque<Part> parts = new ArrayDeque<>();
@@ -25,12 +26,12 @@ final class BlockChecksums {
     private record Part(long position, long endPosition, int crc) {}
 
     /** Reads the index, and blocks for that. */
-    BlockChecksums(OpenStore store, String key, long sizeBytes) {
-        this.name = "Object " + key + " in " + store.describe();
-        if (ObjectKeys.objectId(key) < 0) {
+    BlockChecksums(String name, String key, ObjectBytes bytes) {
+        this.name = name;
+        if (ObjectKeys.objectId(key) < 0 && !key.startsWith(ObjectKeys.CHECKPOINT_PREFIX)) {
             return;
         }
-        ObjectLayout layout = new ObjectInspector(store.bytes(key, sizeBytes), ObjectName.of(key)).layout();
+        ObjectLayout layout = new ObjectInspector(bytes, ObjectName.of(key)).layout();
         if (!layout.damages().isEmpty()) {
             throw new FreshetException(ErrorKind.CORRUPT, name + " has a damaged header or index");
         }

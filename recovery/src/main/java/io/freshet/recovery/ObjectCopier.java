@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ChunkSource;
-import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.storage.inspect.ObjectCheck;
-import java.nio.ByteBuffer;
+import io.freshet.recovery.CheckedRead.Content;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 
@@ -22,8 +19,6 @@ public final class ObjectCopier {
     /** Each copy holds up to {@link ChunkSource#HELD_PARTS} parts and one chunk in memory. */
     public static final int THREADS = 8;
 
-    private static final int CHUNK_BYTES = 4 << 20;
-
     private final OpenStore from;
     private final OpenStore to;
     private final ParallelReads threads;
@@ -31,8 +26,15 @@ public final class ObjectCopier {
     private long objects;
     private long bytes;
 
-    /** @param sizeBytes the size that the object must have, or {@link #ANY_SIZE} */
-    public record Item(String key, String targetKey, long sizeBytes) {
+    /**
+     * @param sizeBytes the size that the object must have, or {@link #ANY_SIZE}
+     * @param checksum the CRC32C that it must have, or −1
+     */
+    public record Item(String key, String targetKey, long sizeBytes, long checksum) {
+        public Item(String key, String targetKey, long sizeBytes) {
+            this(key, targetKey, sizeBytes, -1);
+        }
+
         public static Item of(String key) {
             return new Item(key, key, ANY_SIZE);
         }
@@ -43,8 +45,7 @@ public final class ObjectCopier {
         }
     }
 
-    /** @param sizeBytes −1 if the object was not copied */
-    private record Copied(Item item, long sizeBytes) {}
+    private record Copied(Item item, Optional<Content> content) {}
 
     public ObjectCopier(OpenStore from, OpenStore to, ParallelReads threads) {
         this.from = from;
@@ -52,16 +53,21 @@ public final class ObjectCopier {
         this.threads = threads;
     }
 
-    /** Reports each object with its size once it is durable, and returns the keys of those that do not exist or are damaged data objects. */
+    /** Reports each object with its size once it is durable, and returns the keys of those that are missing or damaged, and not written. */
     public List<String> copy(List<Item> items, BiConsumer<String, Long> onCopied) {
+        return copyContents(items, (key, content) -> onCopied.accept(key, content.sizeBytes()));
+    }
+
+    /** The same, but reports checksums too. */
+    public List<String> copyContents(List<Item> items, BiConsumer<String, Content> onCopied) {
         List<String> missing = new ArrayList<>();
-        threads.forEach(items, item -> new Copied(item, copy(item)), copied -> {
-            if (copied.sizeBytes < 0) {
+        threads.forEach(items, item -> new Copied(item, copyOne(item)), copied -> {
+            if (copied.content.isEmpty()) {
                 missing.add(copied.item.key);
             } else {
                 objects++;
-                bytes += copied.sizeBytes;
-                onCopied.accept(copied.item.targetKey, copied.sizeBytes);
+                bytes += copied.content.get().sizeBytes();
+                onCopied.accept(copied.item.targetKey, copied.content.get());
             }
         });
         return missing;
@@ -75,60 +81,24 @@ public final class ObjectCopier {
         return bytes;
     }
 
-    private long copy(Item item) {
-        long sizeBytes = from.stat(item.key).map(ObjectStat::sizeBytes).orElse(-1L);
-        if (sizeBytes < 0 || (item.sizeBytes != ANY_SIZE && item.sizeBytes != sizeBytes)) {
-            return -1;
-        }
+    private Optional<Content> copyOne(Item item) {
         try {
-            Chunks chunks = new Chunks(item.key, sizeBytes);
+            CheckedRead chunks = new CheckedRead(from, item);
             // Each request has its own timeout, and a large object can take any time.
-            (sizeBytes <= ChunkSource.MIN_PART_BYTES
+            (chunks.content().sizeBytes() <= ChunkSource.MIN_PART_BYTES
                             ? ChunkSource.collect(chunks)
                                     .thenCompose(body -> to.writable().put(item.targetKey, body))
                             : to.writable().putChunks(item.targetKey, chunks))
                     .join();
-            return sizeBytes;
+            return Optional.of(chunks.content());
         } catch (CompletionException | FreshetException e) {
+            FreshetException cause = FreshetException.of(e);
             if (from.stat(item.key).isEmpty()
-                    || (FreshetException.of(e).kind() == ErrorKind.CORRUPT && isDamaged(item.key, sizeBytes))) {
-                return -1;
+                    || (CheckedRead.isDamage(cause)
+                            && CheckedRead.readAll(from, item).isEmpty())) {
+                return Optional.empty();
             }
-            throw FreshetException.of(e);
-        }
-    }
-
-    private boolean isDamaged(String key, long sizeBytes) {
-        long id = ObjectKeys.objectId(key);
-        return id >= 0
-                && ObjectCheck.damage(new LiveObject(id, sizeBytes, 0), from.bytes(key), true)
-                        .isPresent();
-    }
-
-    private final class Chunks implements ChunkSource {
-        private final String key;
-        private final long sizeBytes;
-        private final BlockChecksums checksums;
-        private long position;
-
-        Chunks(String key, long sizeBytes) {
-            this.key = key;
-            this.sizeBytes = sizeBytes;
-            this.checksums = new BlockChecksums(from, key, sizeBytes);
-        }
-
-        @Override
-        public CompletableFuture<List<ByteBuffer>> next() {
-            if (position == sizeBytes) {
-                return CompletableFuture.completedFuture(List.of());
-            }
-            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, sizeBytes - position));
-            long start = position;
-            position += chunk.capacity();
-            return from.writable().read(key, start, chunk).thenApply(done -> {
-                checksums.check(start, chunk.flip());
-                return List.of(chunk);
-            });
+            throw cause;
         }
     }
 }

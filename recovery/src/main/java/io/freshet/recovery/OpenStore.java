@@ -66,6 +66,11 @@ public final class OpenStore implements AutoCloseable {
         }
     }
 
+    /** Takes ownership of a store that is already open. */
+    public static OpenStore of(ObjectStore store) {
+        return new OpenStore(Threads.scheduler("freshet-storage-tool"), store, TIMEOUT, store.describe());
+    }
+
     /** The location of the store, for messages. */
     public String describe() {
         return store.describe();

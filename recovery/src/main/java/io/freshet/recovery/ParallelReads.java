@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -27,17 +29,35 @@ public final class ParallelReads implements AutoCloseable {
         this.pool = Threads.pool("freshet-storage-read", threads, 2 * threads);
     }
 
-    /** At most twice as many results as there are threads wait at a time. */
+    /** At most twice as many results as there are threads wait at a time. A failure leaves no work in progress. */
     public <T, R> void forEach(List<T> things, Function<T, R> work, Consumer<R> sink) {
         Deque<Future<R>> running = new ArrayDeque<>();
-        for (T thing : things) {
-            if (running.size() >= 2 * threads) {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        try {
+            for (T thing : things) {
+                if (running.size() >= 2 * threads) {
+                    sink.accept(await(running.removeFirst()));
+                }
+                running.add(pool.submit(() -> {
+                    if (hasFailed.get()) {
+                        throw new CancellationException();
+                    }
+                    return work.apply(thing);
+                }));
+            }
+            while (!running.isEmpty()) {
                 sink.accept(await(running.removeFirst()));
             }
-            running.add(pool.submit(() -> work.apply(thing)));
-        }
-        while (!running.isEmpty()) {
-            sink.accept(await(running.removeFirst()));
+        } catch (RuntimeException e) {
+            hasFailed.set(true);
+            for (Future<R> other : running) {
+                try {
+                    await(other);
+                } catch (FreshetException later) {
+                    // Only the first failure is reported.
+                }
+            }
+            throw e;
         }
     }
 

@@ -88,6 +88,11 @@ class BackupIT {
         String at = points.get(0).time().toString();
         assertThat(fixture.backup().output()).contains(at);
         Map<String, Long> stored = fixture.files("backup");
+        assertThat(fixture.run("backup", "--to", fixture.uri("backup"), "--list", "--keep", "0s")
+                        .success())
+                .contains(at);
+        fixture.run("backup", "--to", fixture.uri("backup"), "--verify", "--keep", "0s")
+                .success();
         Map<String, Long> walStore = fixture.files("wal-store");
 
         assertThat(fixture.restore("restored").failure()).contains("wal.s3.uri overlaps the original");
@@ -257,6 +262,12 @@ class BackupIT {
                 .findFirst()
                 .orElseThrow();
         Files.delete(directory.resolve("backup/" + object));
+        BackupFixture.Result verified =
+                fixture.run("backup", "--to", fixture.uri("backup"), "--verify", "--output", "json");
+        assertThat(verified.code()).isOne();
+        assertThat(verified.output()).contains("\"key\" : \"" + object + "\"");
+        assertThat(fixture.backup("--verify").success()).contains("1 were repaired, and 0 are damaged");
+        Files.delete(directory.resolve("backup/" + object));
         assertThat(fixture.restore("restored", "--at", "2998-01-01T00:00:00Z").failure())
                 .contains("lacks " + object);
         assertThat(fixture.files("restored-store")).doesNotContainKey("meta/owner");
@@ -311,6 +322,24 @@ class BackupIT {
             assertThatThrownBy(() -> backup.run(Duration.ZERO)).hasMessageContaining("mirror");
             assertThat(fixture.files("backup")).isEqualTo(stored);
         }
+    }
+
+    @Test
+    @Slow.Storage
+    @LongRun
+    void theBackupContinuesAfterTheClusterRewritesItsLastMirrorSegment() throws Exception {
+        writeAndStop();
+        fixture.backup().success();
+        String last = fixture.files("backup").keySet().stream()
+                .filter(key -> key.matches("meta/.*/log/.*"))
+                .max(String::compareTo)
+                .orElseThrow();
+        Files.delete(directory.resolve("original-store/" + last));
+        writeAndStop();
+
+        fixture.backup().success();
+        assertThat(fixture.backup("--verify").success()).contains("0 were repaired");
+        assertThat(fixture.restore("restored", "--output", "json").success()).contains("\"log-0\" : 2");
     }
 
     private void writeAndStop() throws Exception {

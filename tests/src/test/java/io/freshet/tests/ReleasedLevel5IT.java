@@ -29,6 +29,7 @@ class ReleasedLevel5IT extends ReleasedExpressContract {
         BackupFixture fixture = new BackupFixture(sample.directory());
         fixture.settings.put("log.retention.ms", "-1");
         fixture.settings.remove("undo.retention.ms");
+        fixture.run("backup", "--to", fixture.uri("backup"), "--verify").success();
         fixture.restore("restored").success();
 
         try (EmbeddedServer restored = fixture.start("restored")) {

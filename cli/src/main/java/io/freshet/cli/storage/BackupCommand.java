@@ -8,9 +8,12 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.ConsoleServer;
+import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.backup.Backup;
+import io.freshet.recovery.backup.BackupInspection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +27,8 @@ import picocli.CommandLine.Option;
         name = "backup",
         description = {
             "Copies the cluster's object store to a backup, and lists the points that can be restored.",
-            "It copies only new objects, only reads the cluster's store, and can be interrupted at any time."
+            "It copies only new objects, only reads the cluster's store, and can be interrupted at any time.",
+            "--list and --verify do not need the cluster's store, and delete nothing."
         },
         mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
@@ -49,18 +53,28 @@ final class BackupCommand implements Callable<Integer> {
     @Option(names = "--follow", description = "Keep running, and add a point every minute.")
     boolean follows;
 
+    @Option(names = "--list", description = "Only list the points.")
+    boolean lists;
+
+    @Option(
+            names = "--verify",
+            description = "Only read all objects of the backup, and exit with code 1 if one is missing or damaged."
+                    + " With --bucket or --config, copy such objects again.")
+    boolean verifies;
+
     @Option(
             names = "--keep",
             paramLabel = "DURATION",
             defaultValue = "7d",
             description =
-                    "How far the points reach back from the newest one, such as 90m, 12h or 30d (default: 7d). Older points are deleted.")
+                    "How far the points reach back from the newest one, such as 90m, 12h or 30d (default: 7d). Older points are deleted."
+                            + " After an hour, one point per hour is kept, and after a day, one per day.")
     String keep;
 
     @Option(
             names = METRICS_OPTION,
             paramLabel = "HOST:PORT",
-            description = "With --follow, serve the backup's age at /metrics on this address.")
+            description = "With --follow, serve the backup's metrics at /metrics on this address.")
     @Nullable
     String metricsListener;
 
@@ -76,15 +90,71 @@ final class BackupCommand implements Callable<Integer> {
         if (metricsListener != null && !follows) {
             throw new FreshetException(ErrorKind.INVALID, METRICS_OPTION + " needs --follow");
         }
+        if ((lists && verifies) || (follows && (lists || verifies))) {
+            throw new FreshetException(ErrorKind.INVALID, "Use only one of --follow, --list and --verify");
+        }
+        if (lists) {
+            return list();
+        }
+        if (verifies) {
+            return verify();
+        }
         try (ScratchDirectory scratch = ScratchDirectory.create();
                 Backup backup = Backup.open(store.required(), to, scratch.path(), Clock.system())) {
             if (follows) {
                 follow(backup, kept);
             } else {
                 describe(backup.run(kept), true);
+                warn(backup);
             }
         }
         return 0;
+    }
+
+    private int list() {
+        try (OpenStore backup = OpenStore.open(to)) {
+            List<String> times = BackupInspection.points(backup).stream()
+                    .map(point -> point.time().toString())
+                    .toList();
+            print.text("Points that can be restored: %d", times.size());
+            times.forEach(time -> print.text("  %s", time));
+            print.json(Map.of("points", times));
+        }
+        return 0;
+    }
+
+    private int verify() {
+        try (ScratchDirectory scratch = ScratchDirectory.create();
+                OpenStore backup = OpenStore.open(to);
+                OpenStore source = store.uri().map(OpenStore::open).orElse(null)) {
+            BackupInspection.Report report = BackupInspection.verify(backup, source, scratch.path());
+            report.damaged()
+                    .forEach(damage -> print.text(
+                            "%s is %s%s",
+                            damage.key(),
+                            damage.problem(),
+                            damage.inNewestPoint() ? ", and the newest point needs it" : ""));
+            print.text(
+                    "Checked %d objects of %d points: %d were repaired, and %d are damaged.",
+                    report.checkedObjects(), report.points(), report.repairedObjects(), report.damagedObjects());
+            if (report.damagedObjects() > 0) {
+                print.text(
+                        source == null
+                                ? "Add --bucket to copy them again from the cluster's store."
+                                : "The cluster's store has no intact copy. If the newest point is affected, run bin/freshet storage repair --deep."
+                                        + " Older points remain incomplete until they expire.");
+            }
+            print.json(report);
+            return report.damagedObjects() == 0 ? 0 : 1;
+        }
+    }
+
+    private void warn(Backup backup) {
+        long damaged = backup.status().damagedInOlderPoints();
+        if (damaged > 0) {
+            print.progress(
+                    "WARNING: " + damaged + " objects of older points are missing or damaged; list them with --verify");
+        }
     }
 
     /** A wrong URI ends the command in its first round. Later failures are retried, and show in the backup's age. */
@@ -95,6 +165,7 @@ final class BackupCommand implements Callable<Integer> {
                 long startNs = System.nanoTime();
                 try {
                     describe(backup.run(kept), isFirst);
+                    warn(backup);
                 } catch (FreshetException e) {
                     if (e.kind() == ErrorKind.INTERNAL
                             || (isFirst && (e.kind() == ErrorKind.INVALID || e.kind() == ErrorKind.DENIED))) {
@@ -125,13 +196,26 @@ final class BackupCommand implements Callable<Integer> {
 
     private static String metrics(Backup backup) {
         long asOfMs = backup.currentAsOfMs();
-        return "# HELP freshet_backup_age_seconds The time since the backup was last known to be current.\n"
+        Backup.Status status = backup.status();
+        return "# HELP freshet_backup_size_bytes The size of all objects in the backup.\n"
+                + "# TYPE freshet_backup_size_bytes gauge\n"
+                + ("freshet_backup_size_bytes " + status.sizeBytes() + "\n")
+                + "# HELP freshet_backup_damaged_objects The objects that are known to be missing or damaged.\n"
+                + "# TYPE freshet_backup_damaged_objects gauge\n"
+                + damaged("source", status.damagedInSource())
+                + damaged("newest_point", status.damagedInNewestPoint())
+                + damaged("older_points", status.damagedInOlderPoints())
+                + "# HELP freshet_backup_age_seconds The time since the backup was last known to be current.\n"
                 + "# TYPE freshet_backup_age_seconds gauge\n"
                 + "freshet_backup_age_seconds "
                 + (asOfMs == 0
                         ? "+Inf"
                         : String.valueOf(Math.max(0, Clock.system().wallMs() - asOfMs) / 1000))
                 + "\n";
+    }
+
+    private static String damaged(String scope, long count) {
+        return "freshet_backup_damaged_objects{scope=\"" + scope + "\"} " + count + "\n";
     }
 
     private Duration kept() {

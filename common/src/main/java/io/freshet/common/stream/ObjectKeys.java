@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.common.stream;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -146,7 +147,8 @@ public final class ObjectKeys {
 
     /** {@code data/<4 hex digits of the reversed id>/<16 hex digits of the id>}. */
     public static String dataKey(long objectId) {
-        return String.format("%s%04x/%016x", DATA_PREFIX, Long.reverse(objectId) >>> 48, objectId);
+        HexFormat hex = HexFormat.of();
+        return DATA_PREFIX + hex.toHexDigits((short) (Long.reverse(objectId) >>> 48)) + "/" + hex.toHexDigits(objectId);
     }
 
     /** The id in a key made by {@link #dataKey(long)}; −1 if {@code key} is not one. */

@@ -10,6 +10,7 @@ import io.freshet.metadata.state.ManifestStore;
 import io.freshet.metadata.state.ManifestView.StreamBounds;
 import io.freshet.metadata.undo.UndoState;
 import java.nio.file.Path;
+import java.util.function.LongConsumer;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 
@@ -85,6 +86,11 @@ public final class MirroredState implements AutoCloseable {
 
     public Manifests manifests() {
         return state.manifests();
+    }
+
+    /** Reports the ID of each object that changes when this state advances. */
+    public void watchObjects(LongConsumer listener) {
+        tables.watchObjects(listener);
     }
 
     public CatalogEntries catalog() {

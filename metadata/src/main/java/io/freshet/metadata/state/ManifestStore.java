@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongConsumer;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -51,6 +52,7 @@ public final class ManifestStore implements AutoCloseable {
     private final AtomicLongArray versions = new AtomicLongArray(Table.ALL.length);
     private final @Nullable ManifestCoverage coverage;
     private volatile OffsetAndEpoch applied;
+    private @Nullable LongConsumer objectListener;
 
     /** A copy for metrics, which may also be read during and after {@link #close()}. */
     private volatile ObjectTotals objectTotals;
@@ -299,11 +301,19 @@ public final class ManifestStore implements AutoCloseable {
         tables.flush();
     }
 
+    /** Reports the ID of each object that a later record changes. Called by the writing thread. */
+    public void watchObjects(LongConsumer listener) {
+        objectListener = listener;
+    }
+
     /** Writes the changes and the applied offset as one. */
     void write(RowOverlay changes, OffsetAndEpoch last) {
         tables.write(batch -> {
             changes.forEachChange((table, key, value) -> {
                 require(table);
+                if (table == Table.OBJECTS && objectListener != null) {
+                    objectListener.accept(ByteBuffer.wrap(key).getLong());
+                }
                 if (value == null) {
                     batch.delete(tables.familyToWrite(table), key);
                 } else {

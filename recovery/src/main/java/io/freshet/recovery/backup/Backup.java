@@ -5,29 +5,27 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
-import io.freshet.common.stream.ObjectKeys;
-import io.freshet.metadata.ObjectState;
 import io.freshet.metadata.mirror.MirrorCopy;
 import io.freshet.metadata.mirror.MirroredState;
-import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.recovery.CheckedRead;
 import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.ObjectCopier.Item;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
 import io.freshet.server.admission.OwnerObject;
-import io.freshet.server.quorum.ObjectMirrorStore;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a cluster's object store to a backup, one point per round. It only reads the source. A point is written after all of its objects,
- * and deleted before them, so the process may be killed at any time. Used by one thread, except for {@link #currentAsOfMs}.
+ * and deleted before them, so the process may be killed at any time. Used by one thread, except for {@link #currentAsOfMs} and
+ * {@link #status}.
  */
 public final class Backup implements AutoCloseable {
     private static final int MAX_PASSES = 30;
@@ -38,7 +36,7 @@ public final class Backup implements AutoCloseable {
     private static final Duration PASS_PAUSE = Duration.ofSeconds(1);
     private static final long IDLE_AUDIT_PERIOD_MS = Duration.ofMinutes(5).toMillis();
     private static final long AUDIT_PERIOD_MS = Duration.ofHours(1).toMillis();
-    private static final long RELOAD_PERIOD_MS = Duration.ofDays(1).toMillis();
+    private static final int MAX_TRACKED_PROBLEMS = 1000;
 
     private final OpenStore source;
     private final OpenStore target;
@@ -47,16 +45,24 @@ public final class Backup implements AutoCloseable {
     private final Path scratch;
     private final Clock clock;
     private final ParallelReads threads = new ParallelReads(ObjectCopier.THREADS);
+    private final LiveObjects live = new LiveObjects();
+    private final CheckedMirror sourceMirror;
+    private final SourceAudit sourceAudit;
+    private StoredObjects stored;
+    private TargetAudit targetAudit;
     private @Nullable MirrorCopy mirror;
     private @Nullable BackupContents contents;
-    private List<String> lostObjects = List.of();
 
     /** For each live object that the source lacks or has damaged, the number of consecutive passes that have seen that. */
     private Map<String, Integer> unreadable = Map.of();
 
-    private long loadedAtMs;
-    private long auditedAtMs;
+    private long replayedAtMs;
+    private long damagedInSource;
     private volatile long currentAsOfMs;
+    private volatile Status status = new Status(0, 0, 0, 0);
+
+    /** The size of the backup, and the numbers of objects that are known to be missing or damaged. */
+    public record Status(long sizeBytes, long damagedInSource, long damagedInNewestPoint, long damagedInOlderPoints) {}
 
     /**
      * The result of a round.
@@ -66,7 +72,7 @@ public final class Backup implements AutoCloseable {
      */
     public record Round(List<BackupPoint> points, boolean isNew, long copiedObjects, long copiedBytes) {}
 
-    private Backup(String sourceUri, String targetUri, Path scratch, Clock clock) {
+    Backup(String sourceUri, String targetUri, Function<String, OpenStore> stores, Path scratch, Clock clock) {
         this.sourceLocation = StoreLocation.of(sourceUri);
         this.targetLocation = StoreLocation.of(targetUri);
         if (sourceLocation.overlaps(targetLocation)) {
@@ -75,13 +81,17 @@ public final class Backup implements AutoCloseable {
         }
         this.scratch = scratch;
         this.clock = clock;
-        this.source = OpenStore.open(sourceUri);
+        this.source = stores.apply(sourceUri);
         try {
-            this.target = OpenStore.open(targetUri);
+            this.target = stores.apply(targetUri);
         } catch (RuntimeException e) {
             source.close();
             throw e;
         }
+        this.sourceMirror = CheckedMirror.ofSource(source, target);
+        this.sourceAudit = new SourceAudit(source);
+        this.stored = new StoredObjects(target, threads);
+        this.targetAudit = new TargetAudit(stored, clock.nanoTime());
     }
 
     /** Fails unless {@code store} is a backup of this cluster. Object IDs are unique only within a cluster. */
@@ -95,38 +105,99 @@ public final class Backup implements AutoCloseable {
 
     /** @param scratch a directory for a copy of the metadata */
     public static Backup open(String sourceUri, String targetUri, Path scratch, Clock clock) {
-        return new Backup(sourceUri, targetUri, scratch.resolve("metadata"), clock);
-    }
-
-    /** The time of the newest point, or the later time at which the source was verified to be unchanged; 0 if unknown. Any thread. */
-    public long currentAsOfMs() {
-        return currentAsOfMs;
+        return new Backup(sourceUri, targetUri, OpenStore::open, scratch, clock);
     }
 
     /**
-     * Writes a point for the end of the mirror, and deletes what has expired. After a failure, it can be called again. A damaged table
-     * or data object does not prevent the point, but fails the round, so that the complete points do not expire.
+     * The time of the newest point, or the later time at which the source was verified to be unchanged; 0 if there is no point, or if
+     * the newest one is damaged. Any thread.
+     */
+    public long currentAsOfMs() {
+        return status.damagedInNewestPoint > 0 ? 0 : currentAsOfMs;
+    }
+
+    /** Any thread. */
+    public Status status() {
+        return status;
+    }
+
+    /**
+     * Checks a part of the backup, writes a point for the end of the mirror, and deletes what has expired. After a failure, it can be
+     * called again. A damaged object does not prevent the point, but fails the round, so that the complete points do not expire.
      */
     public Round run(Duration keep) {
+        try {
+            BackupContents held = auditTarget();
+            publish(held);
+            ObjectCopier copier = new ObjectCopier(source, target, threads);
+            if (Math.abs(clock.wallMs() - replayedAtMs) >= AUDIT_PERIOD_MS) {
+                held.retryReplays();
+                replayedAtMs = clock.wallMs();
+            }
+            targetAudit.repair(held.damaged(), copier);
+            held.repairDocuments();
+            held.upgradeNewest();
+            boolean wasUnknown = held.newestObjects().isEmpty();
+            boolean isNew = writePoint(held, copier);
+            if (wasUnknown) {
+                held.retryReplays();
+            }
+            held.expire(keep);
+            return new Round(held.points(), isNew, copier.objects(), copier.bytes());
+        } finally {
+            if (contents != null) {
+                publish(contents);
+            }
+        }
+    }
+
+    /** A backup that is already loaded is checked even if the source is unavailable. */
+    private BackupContents auditTarget() {
+        if (contents != null && contents.isCurrent()) {
+            stored.listSome();
+            targetAudit.read(contents.needed());
+        } else {
+            contents = null;
+            currentAsOfMs = 0;
+        }
         BackupPoints.Owner owner = requireOwner();
-        BackupContents held = contents();
+        BackupContents held = contents;
+        if (held == null) {
+            stored.listAll();
+            held = new BackupContents(target, owner, stored, threads, scratch);
+            contents = held;
+            publish(held);
+            currentAsOfMs = held.newest().map(BackupPoint::timeMs).orElse(0L);
+            targetAudit.read(held.needed());
+        }
+        return held;
+    }
+
+    private void publish(BackupContents held) {
+        KeySet damaged = held.damaged();
+        long newest =
+                held.newestObjects().map(damaged::intersection).orElse(damaged).size();
+        status = new Status(stored.totalBytes(), damagedInSource, newest, damaged.size() - newest);
+    }
+
+    /** Returns false if nothing has changed. */
+    private boolean writePoint(BackupContents held, ObjectCopier copier) {
         if (mirror == null) {
-            mirror = new MirrorCopy(new ObjectMirrorStore(source.writable()), owner.clusterId(), scratch);
+            mirror = new MirrorCopy(sourceMirror, held.clusterId(), scratch.resolve("metadata"));
         }
         MirrorCopy copy = mirror;
-        ObjectCopier copier = new ObjectCopier(source, target, threads);
         Map<String, Integer> problems = new HashMap<>();
         for (int pass = 1; ; pass++) {
             try {
-                boolean isNew = pass(copy, owner.clusterId(), held, copier, pass >= MAX_PASSES_PER_PROBLEM);
-                held.expire(keep);
-                return new Round(held.points(), isNew, copier.objects(), copier.bytes());
+                return pass(copy, held, copier, pass >= MAX_PASSES_PER_PROBLEM);
             } catch (FreshetException e) {
                 // The cluster deletes objects and mirror segments at any time. Each pass copies only what is newer than
                 // the last.
-                boolean mayBeRace = e.kind() == ErrorKind.MISSING || e.kind() == ErrorKind.CORRUPT;
-                if (!mayBeRace
-                        || problems.merge(String.valueOf(e.getMessage()), 1, Integer::sum) == MAX_PASSES_PER_PROBLEM) {
+                if (!CheckedRead.isDamage(e)) {
+                    throw e;
+                }
+                if (problems.merge(String.valueOf(e.getMessage()), 1, Integer::sum) == MAX_PASSES_PER_PROBLEM) {
+                    damagedInSource = Math.max(1, damagedInSource);
                     throw e;
                 }
                 if (pass == MAX_PASSES) {
@@ -141,17 +212,21 @@ public final class Backup implements AutoCloseable {
         }
     }
 
-    /** Checks that the backup is that of the source's cluster, and claims an empty target. */
-    private BackupPoints.Owner requireOwner() {
+    static BackupPoints.Owner ownerOf(OpenStore source) {
         OwnerObject named = OwnerObject.read(source.writable());
         if (named.mirrored().isEmpty() || !named.mirrored().equals(named.clusterId())) {
             throw invalid(source.describe() + " has no metadata mirror of a cluster. Check the URI and metadata.mirror."
                     + " If the store was emptied, restore the cluster with bin/freshet storage restore --from");
         }
-        BackupPoints.Owner wanted = new BackupPoints.Owner(
+        return new BackupPoints.Owner(
                 BackupPoints.VERSION,
                 named.mirrored().orElseThrow(),
                 named.stored().map(stored -> stored.mark().storeId().toString()).orElse(""));
+    }
+
+    /** Checks that the backup is that of the source's cluster, and claims an empty target. */
+    private BackupPoints.Owner requireOwner() {
+        BackupPoints.Owner wanted = ownerOf(source);
         BackupPoints.Owner found = BackupPoints.owner(target).orElseGet(() -> {
             Optional<String> key = BackupPoints.anyKey(target);
             if (key.isPresent() && BackupPoints.owner(target).isEmpty()) {
@@ -159,14 +234,11 @@ public final class Backup implements AutoCloseable {
                         + "; use an empty bucket or prefix");
             }
             contents = null;
+            stored = new StoredObjects(target, threads);
+            targetAudit = new TargetAudit(stored, 0);
             return Documents.agree(target, BackupPoints.OWNER_KEY, wanted, BackupPoints.Owner.class);
         });
-        if (!found.equals(wanted)) {
-            throw invalid(target.describe() + " is the backup of cluster " + found.clusterId() + " (store ID "
-                    + found.storeId() + "), but " + source.describe() + " belongs to cluster " + wanted.clusterId()
-                    + " (store ID " + wanted.storeId()
-                    + "). Check the URIs. A new or restored cluster needs a new target");
-        }
+        requireSame(found, target, wanted, source);
         if (mirror != null && contents == null) {
             mirror.close();
             mirror = null;
@@ -174,66 +246,86 @@ public final class Backup implements AutoCloseable {
         return found;
     }
 
-    private BackupContents contents() {
-        BackupContents held = contents;
-        if (held == null || clock.wallMs() - loadedAtMs > RELOAD_PERIOD_MS || !held.isCurrent()) {
-            contents = null;
-            held = new BackupContents(target, threads);
-            contents = held;
-            loadedAtMs = clock.wallMs();
-            currentAsOfMs = held.newest().map(BackupPoint::timeMs).orElse(0L);
+    static void requireSame(BackupPoints.Owner found, OpenStore target, BackupPoints.Owner wanted, OpenStore source) {
+        if (!found.equals(wanted)) {
+            throw invalid(target.describe() + " is the backup of cluster " + found.clusterId() + " (store ID "
+                    + found.storeId() + "), but " + source.describe() + " belongs to cluster " + wanted.clusterId()
+                    + " (store ID " + wanted.storeId()
+                    + "). Check the URIs. A new or restored cluster needs a new target");
         }
-        return held;
     }
 
     /** Returns whether it wrote a point. */
-    private boolean pass(
-            MirrorCopy copy, String clusterId, BackupContents held, ObjectCopier copier, boolean mayOmitTables) {
+    private boolean pass(MirrorCopy copy, BackupContents held, ObjectCopier copier, boolean mayOmitTables) {
         long startMs = clock.wallMs();
         MirroredState state = copy.readToEnd();
         Optional<BackupPoint> previous = held.newest();
-        requireUsable(copy, state, previous);
+        long number = held.nextNumber();
+        MirrorHistory history = new MirrorHistory(source, target, stored, held, copy);
+        requireUsable(history, state, previous);
         MirroredState.Summary summary = state.summary();
-        boolean isNew = previous.isEmpty() || previous.get().endOffset() < summary.endOffset();
+        boolean hasAdvanced = previous.isEmpty() || previous.get().endOffset() < summary.endOffset();
 
-        held.clearSelection();
-        List<String> missing = new ArrayList<>();
-        include(held, copier, OptionalObjects.of(state, source, held.keys(ObjectKeys.CHECKPOINT_PREFIX)));
-        SourceAudit.forEachLivePage(
-                state,
-                page -> missing.addAll(
-                        include(held, copier, page.stream().map(Item::of).toList())));
+        KeySet data = live.of(state, stored);
+        KeySet objects = data.copy();
+        KeySet missing = new KeySet();
+        List<String> optional = OptionalObjects.of(state, source, stored.checkpoints()).stream()
+                .map(Item::key)
+                .toList();
+        stored.copy(copier, optional).stream()
+                .filter(key -> source.stat(key).isPresent())
+                .forEach(missing.names()::add);
+        optional.stream().filter(stored::has).forEach(objects.names()::add);
+        stored.lacking(data).forEachBatch(keys -> stored.copy(copier, keys).forEach(key -> missing.set(key, true)));
 
-        BackupTables.Copied tables = BackupTables.copy(
-                state,
-                source,
-                keys -> include(held, copier, keys.stream().map(Item::of).toList()));
+        BackupTables.Copied tables = BackupTables.copy(state, source, keys -> stored.copy(copier, keys));
         if (!tables.omitted().isEmpty() && !mayOmitTables) {
             throw new FreshetException(ErrorKind.MISSING, "Cannot copy the tables " + tables.omitted());
         }
-        boolean isAudited = audit(copy, state, startMs, isNew ? AUDIT_PERIOD_MS : IDLE_AUDIT_PERIOD_MS);
-        missing.addAll(lostObjects);
-        requireLasting(missing);
+        objects.names().addAll(tables.keys());
+        List<String> segments = copy.keys();
+        objects.names().addAll(segments);
+        boolean isAudited = sourceAudit.run(
+                state,
+                data,
+                segments.get(segments.size() - 1),
+                startMs,
+                hasAdvanced ? AUDIT_PERIOD_MS : IDLE_AUDIT_PERIOD_MS);
+        missing.addAll(sourceAudit.lost());
+        sourceMirror
+                .unreadable()
+                .removeIf(key -> !objects.contains(key)
+                        || CheckedRead.verify(source, Item.of(key)).isPresent());
+        missing.names().addAll(sourceMirror.unreadable());
+        requireLasting(missing.keys().limit(MAX_TRACKED_PROBLEMS).toList());
         // Last, because the segments of a failed round could belong to a history that the source abandons.
-        requireNone(include(held, copier, copy.keys().stream().map(Item::of).toList()));
+        requireNone(history.copy(copier));
+        damagedInSource = missing.size() + tables.omitted().size();
+        // The repair of a table or checkpoint does not change the metadata.
+        boolean isNew = hasAdvanced
+                || (damagedInSource == 0
+                        && held.newestObjects()
+                                .filter(newest -> newest.names().equals(objects.names()))
+                                .isEmpty());
         if (isNew) {
             // A wrong clock at the source must not expire the earlier points.
             long timeMs = Math.min(summary.lastChangeMs(), clock.wallMs() + SourceAudit.COMMIT_DELAY_MS);
             BackupPoint point = new BackupPoint(
-                    previous.map(BackupPoint::number).orElse(0L) + 1,
+                    number,
                     Math.max(timeMs, previous.map(BackupPoint::timeMs).orElse(0L)),
                     summary.endOffset(),
-                    clusterId,
+                    held.clusterId(),
                     copy.voters(),
                     sourceLocation,
                     walStores(state),
-                    held.addTableFiles(tables.keys()));
-            held.write(point);
+                    tables.keys().isEmpty() ? "" : stored.putShared(BackupPoints.TABLE_FILES_PREFIX, tables.keys()));
+            held.write(point, objects);
         }
-        if (!missing.isEmpty()) {
+        if (missing.size() > 0) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    source.describe() + " lacks objects or has damaged ones, such as " + missing.get(0)
+                    source.describe() + " lacks objects or has damaged ones, such as "
+                            + missing.keys().findFirst().orElseThrow()
                             + ". The newest point has everything else, and no point expires meanwhile. Check the bucket's lifecycle rules,"
                             + " and run bin/freshet storage repair --deep --from with this backup");
         }
@@ -245,17 +337,12 @@ public final class Backup implements AutoCloseable {
         return isNew;
     }
 
-    /** Selects the objects for the next point, copies those that the backup lacks, and returns those that the source lacks too. */
-    private static List<String> include(BackupContents held, ObjectCopier copier, List<Item> items) {
-        return copier.copy(items.stream().filter(item -> !held.select(item)).toList(), held::add);
-    }
-
-    private void requireUsable(MirrorCopy copy, MirroredState state, Optional<BackupPoint> previous) {
+    private void requireUsable(MirrorHistory history, MirroredState state, Optional<BackupPoint> previous) {
         if (state.wasTurnedOff() || state.image().features().metadataVersion().isEmpty()) {
             throw invalid("The metadata mirror in " + source.describe()
                     + " is turned off or empty; set metadata.mirror=async, and start the cluster");
         }
-        if (previous.isPresent() && !copy.continues(previous.get().endOffset())) {
+        if (previous.isPresent() && !history.continues(previous.get())) {
             throw invalid("The metadata mirror in " + source.describe() + " does not continue the backup's point "
                     + previous.get().time() + ", so the store is an older copy or has lost objects."
                     + " Restore the cluster from the backup, or use a new target");
@@ -265,32 +352,6 @@ public final class Backup implements AutoCloseable {
                 throw invalid("The target overlaps the cluster's WAL store " + wal + "; use another bucket");
             }
         }
-    }
-
-    /**
-     * Audits the source if that is due, and returns whether it was. The objects that the listing lacked are all checked against a later state,
-     * because a busy cluster deletes some during every listing.
-     */
-    private boolean audit(MirrorCopy copy, MirroredState state, long startMs, long periodMs) {
-        boolean isDue = lostObjects.isEmpty() && Math.abs(startMs - auditedAtMs) >= periodMs;
-        if (isDue) {
-            List<String> keys = copy.keys();
-            long mirroredAtMs = source.stat(keys.get(keys.size() - 1))
-                    .map(ObjectStat::modifiedAtMs)
-                    .orElse(Long.MAX_VALUE);
-            lostObjects = SourceAudit.missingObjects(source, state, mirroredAtMs, startMs);
-            auditedAtMs = startMs;
-        } else {
-            lostObjects = lostObjects.stream()
-                    .filter(key -> state.manifests()
-                                    .objectStates(List.of(ObjectKeys.objectId(key)))
-                                    .get(0)
-                            == ObjectState.LIVE)
-                    .dropWhile(key -> source.stat(key).isPresent())
-                    .toList();
-        }
-
-        return isDue;
     }
 
     /** Fails for an object that the cluster may just have replaced. */

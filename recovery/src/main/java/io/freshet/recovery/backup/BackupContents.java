@@ -3,183 +3,269 @@ package io.freshet.recovery.backup;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.stream.ObjectKeys;
-import io.freshet.metadata.mirror.MirrorKeys;
-import io.freshet.recovery.ObjectCopier;
+import io.freshet.recovery.CheckedRead.Content;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
-import io.freshet.server.quorum.ObjectMirrorStore;
+import io.freshet.recovery.backup.BackupPoints.Stored;
+import io.freshet.tables.api.TableBackups;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * What a backup holds, and from which point on each object is unused. It is read once and then kept up to date in memory, at about 200 bytes
- * per object. Used by one thread.
- */
+/** The points of a backup, and the objects that they need. It is read once and then kept up to date in memory. Used by one thread. */
 final class BackupContents {
-    private static final long IN_USE = Long.MAX_VALUE;
-    private static final int DELETES_AT_ONCE = 1000;
-
-    /** An object elsewhere is dropped only if this process has used it, because it may belong to someone else. */
-    private static final List<String> OWN_PREFIXES = List.of(
-            ObjectKeys.DATA_PREFIX,
-            ObjectKeys.CHECKPOINT_PREFIX,
-            ObjectKeys.REGISTRY_PREFIX,
-            MirrorKeys.PREFIX,
-            BackupPoints.TABLE_FILES_PREFIX,
-            "tables/");
-
     private final OpenStore backup;
-    private final Map<String, Held> objects = new HashMap<>();
-    private final NavigableMap<Long, BackupPoint> points = new TreeMap<>();
-    private long selection;
+    private final BackupPoints.Owner owner;
+    private final StoredObjects stored;
+    private final Path scratch;
+    private final ObjectLists lists;
+    private final UsedObjects used;
+    private final NavigableMap<Long, Stored> points = new TreeMap<>();
 
-    private static final class Held {
-        /** −1 if the object was dropped and is gone. */
-        long sizeBytes = -1;
+    /** Includes the points of which no copy is readable. */
+    private final NavigableSet<Long> numbers;
 
-        long droppedAt = IN_USE;
+    /** The points whose replay has failed, with the objects that it could not read. */
+    private final Map<Long, List<String>> broken = new HashMap<>();
 
-        /** The last selection that included it; 0 if none has. */
-        long selectedIn;
-    }
+    private Optional<KeySet> newestObjects;
 
-    BackupContents(OpenStore backup, ParallelReads reads) {
+    BackupContents(
+            OpenStore backup, BackupPoints.Owner owner, StoredObjects stored, ParallelReads threads, Path scratch) {
         this.backup = backup;
-        BackupPoints.forEach(backup, reads, this::apply);
-        backup.forEachPage("", page -> page.forEach(object -> add(object.key(), object.sizeBytes())));
+        this.owner = owner;
+        this.stored = stored;
+        this.scratch = scratch;
+        this.lists = new ObjectLists(backup, stored, threads);
+        this.used = new UsedObjects(lists);
+        this.numbers = BackupPoints.numbers(backup);
+        threads.forEach(
+                List.copyOf(numbers),
+                number -> BackupPoints.read(backup, number),
+                read -> read.ifPresent(point -> points.put(point.point().number(), point)));
+        this.newestObjects = Optional.ofNullable(points.lastEntry())
+                .map(newest -> newest.getValue().lists())
+                .flatMap(keys -> lists.read(keys.values()));
+        index();
     }
 
-    private void apply(BackupPoints.Stored stored) {
-        points.put(stored.point().number(), stored.point());
-        stored.dropped().forEach(key -> held(key).droppedAt = stored.point().number());
-        stored.returned().forEach(key -> held(key).droppedAt = IN_USE);
+    private void index() {
+        Map<Long, Map<String, String>> listed = new TreeMap<>();
+        points.forEach((number, point) -> {
+            if (point.lists() != null) {
+                listed.put(number, point.lists());
+            }
+        });
+        used.update(listed);
     }
 
-    private Held held(String key) {
-        return objects.computeIfAbsent(key, absent -> new Held());
+    String clusterId() {
+        return owner.clusterId();
     }
 
     /** Oldest first. */
     List<BackupPoint> points() {
-        return List.copyOf(points.values());
+        return points.values().stream().map(Stored::point).toList();
     }
 
     Optional<BackupPoint> newest() {
-        return Optional.ofNullable(points.lastEntry()).map(Map.Entry::getValue);
+        return Optional.ofNullable(points.lastEntry())
+                .map(newest -> newest.getValue().point());
     }
 
-    /** Whether the newest point is still the newest one in the store. */
+    /** Empty if there is no point, or if its objects are unknown. */
+    Optional<KeySet> newestObjects() {
+        return newestObjects;
+    }
+
+    long nextNumber() {
+        return numbers.isEmpty() ? 1 : numbers.last() + 1;
+    }
+
+    /** Whether the store still has exactly these points. */
     boolean isCurrent() {
-        long newest = points.isEmpty() ? 0 : points.lastKey();
-        List<String> found = new ArrayList<>();
-        backup.forEachPage(
-                BackupPoints.PREFIX,
-                newest == 0 ? "" : BackupPoints.key(newest - 1),
-                page -> page.forEach(object -> found.add(object.key())));
-        return found.equals(newest == 0 ? List.of() : List.of(BackupPoints.key(newest)));
+        return BackupPoints.numbers(backup).equals(numbers);
     }
 
-    /** Begins to select the objects of the next point. */
-    void clearSelection() {
-        selection++;
-    }
-
-    /** Selects the object if the backup holds it with the right size, and returns whether it does. */
-    boolean select(ObjectCopier.Item item) {
-        Held held = objects.get(item.key());
-        if (held == null
-                || held.sizeBytes < 0
-                || (item.sizeBytes() != ObjectCopier.ANY_SIZE && item.sizeBytes() != held.sizeBytes)) {
-            return false;
-        }
-        held.selectedIn = selection;
-        return true;
-    }
-
-    /** Adds and selects an object that was written. */
-    void add(String key, long sizeBytes) {
-        Held held = held(key);
-        held.sizeBytes = sizeBytes;
-        held.selectedIn = selection;
-    }
-
-    /** Stores the list and returns its key, which is derived from the content, so points share an unchanged list. */
-    String addTableFiles(List<String> tableFiles) {
-        if (tableFiles.isEmpty()) {
-            return "";
-        }
-        byte[] list = Documents.encode(tableFiles);
-        String key = BackupPoints.TABLE_FILES_PREFIX + UUID.nameUUIDFromBytes(list);
-        if (!select(ObjectCopier.Item.of(key))) {
-            Documents.create(backup, key, list);
-            add(key, list.length);
-        }
-        return key;
-    }
-
-    List<String> keys(String prefix) {
-        return objects.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
-    }
-
-    /** Writes a point that uses the selected objects. Fails with FENCED if another process has written or deleted a point. */
-    void write(BackupPoint point) {
-        List<String> dropped = new ArrayList<>();
-        List<String> returned = new ArrayList<>();
-        objects.forEach((key, held) -> {
-            boolean isSelected = held.selectedIn == selection;
-            boolean isOwn = held.selectedIn > 0 || OWN_PREFIXES.stream().anyMatch(key::startsWith);
-            if (isOwn && isSelected != (held.droppedAt == IN_USE)) {
-                (isSelected ? returned : dropped).add(key);
+    /** The objects in the readable lists of all points, and the backup's own documents. */
+    KeySet needed() {
+        KeySet needed = used.all();
+        Set<String> names = needed.names();
+        names.add(BackupPoints.OWNER_KEY);
+        numbers.forEach(number -> names.add(BackupPoints.key(number)));
+        numbers.stream()
+                .map(BackupPoints::copyKey)
+                .filter(stored.present()::contains)
+                .forEach(names::add);
+        for (Stored point : points.values()) {
+            if (point.lists() != null) {
+                names.add(BackupPoints.copyKey(point.point().number()));
             }
-        });
-        BackupPoints.Stored stored = new BackupPoints.Stored(point, dropped, returned);
-        if (!isCurrent() || !Documents.create(backup, BackupPoints.key(point.number()), Documents.encode(stored))) {
+            names.addAll(listsOf(point));
+            if (!point.point().tableFiles().isEmpty()) {
+                names.add(point.point().tableFiles());
+            }
+        }
+        broken.values().forEach(names::addAll);
+        return needed;
+    }
+
+    private static Collection<String> listsOf(Stored point) {
+        return point.lists() == null ? List.of() : point.lists().values();
+    }
+
+    /** The needed objects that are known to be missing or damaged, and the points that are unreadable or cannot be replayed. */
+    KeySet damaged() {
+        KeySet damaged = stored.lacking(needed());
+        numbers.stream()
+                .filter(number -> !points.containsKey(number) || broken.containsKey(number))
+                .map(BackupPoints::key)
+                .forEach(damaged.names()::add);
+        return damaged;
+    }
+
+    /** Fails with FENCED if another process has written or deleted a point. */
+    void write(BackupPoint point, KeySet objects) {
+        Stored document = new Stored(point, owner, lists.write(objects));
+        byte[] bytes = Documents.encode(document);
+        String key = BackupPoints.key(point.number());
+        if (!isCurrent() || !Documents.create(backup, key, bytes)) {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "Another process has changed the backup in " + backup.describe()
                             + "; run only one backup for each target");
         }
-        apply(stored);
+        stored.add(key, new Content(bytes.length, -1));
+        numbers.add(point.number());
+        points.put(point.number(), document);
+        newestObjects = Optional.of(objects);
+        stored.put(BackupPoints.copyKey(point.number()), bytes);
+        index();
     }
 
-    /**
-     * Deletes the points that were superseded at least {@code keep} before the newest one, and then the objects that only they used. The
-     * wall clock plays no part, so nothing expires while no new point is written.
-     */
+    /** Writes the backup's own documents again if they are missing or damaged. */
+    void repairDocuments() {
+        repair(BackupPoints.OWNER_KEY, owner);
+        if (points.values().stream()
+                .anyMatch(point -> used.includes(point.point().number())
+                        && !listsOf(point).stream().allMatch(stored::has))) {
+            used.clear();
+        }
+        index();
+        replay(point -> point.lists() != null, this::rewrite);
+        points.forEach((number, point) -> {
+            Map<String, String> keys = point.lists();
+            if (keys != null) {
+                repair(BackupPoints.key(number), point);
+                repair(BackupPoints.copyKey(number), point);
+                String tables = keys.get(TableBackups.PREFIX);
+                if (tables != null && !stored.has(point.point().tableFiles())) {
+                    lists.read(List.of(tables))
+                            .ifPresent(files -> repair(point.point().tableFiles(), files.names()));
+                }
+            }
+        });
+    }
+
+    private void repair(String key, Object document) {
+        if (!stored.has(key)) {
+            stored.put(key, Documents.encode(document));
+        }
+    }
+
+    /** Adds the lists to the newest point if release 0.4.0 wrote it. Most of the others are about to be thinned. */
+    void upgradeNewest() {
+        replay(point -> point.point().number() == points.lastKey(), this::rewrite);
+    }
+
+    /** Visits the objects of each selected point that has no readable lists, unless its replay has failed before. */
+    void replay(Predicate<Stored> isSelected, BiConsumer<BackupPoint, KeySet> visitor) {
+        try (PointReplay replay = new PointReplay(backup, stored, owner.clusterId(), scratch)) {
+            for (Stored point : List.copyOf(points.values())) {
+                long number = point.point().number();
+                if (!used.includes(number) && !broken.containsKey(number) && isSelected.test(point)) {
+                    Optional<KeySet> objects = replay.objects(point.point());
+                    if (number == points.lastKey() && objects.isPresent()) {
+                        newestObjects = objects;
+                    }
+                    objects.ifPresentOrElse(
+                            found -> visitor.accept(point.point(), found),
+                            () -> broken.put(number, replay.unreadable()));
+                }
+            }
+            stored.verify(replay.unreadable());
+        }
+    }
+
+    /** Permits another replay of the points whose replay has failed. */
+    void retryReplays() {
+        broken.clear();
+    }
+
+    private void rewrite(BackupPoint point, KeySet objects) {
+        Stored document = new Stored(point, owner, lists.write(objects));
+        byte[] bytes = Documents.encode(document);
+        // The copy is first, so that the next process repeats an interrupted rewrite.
+        stored.put(BackupPoints.copyKey(point.number()), bytes);
+        stored.put(BackupPoints.key(point.number()), bytes);
+        points.put(point.number(), document);
+        index();
+    }
+
+    /** Deletes the expired points, and then every object that no point needs. */
     void expire(Duration keep) {
-        long cutoffMs = points.lastEntry().getValue().timeMs() - keep.toMillis();
-        long oldest = points.values().stream()
+        List<BackupPoint> all = points();
+        long cutoffMs = all.get(all.size() - 1).timeMs() - keep.toMillis();
+        long oldest = all.stream()
                 .filter(point -> point.timeMs() <= cutoffMs)
                 .mapToLong(BackupPoint::number)
                 .max()
-                .orElse(points.firstKey());
-        // In order, so that an interruption leaves no point without the later ones that say what has returned.
-        for (long number : List.copyOf(points.headMap(oldest).keySet())) {
-            delete(List.of(BackupPoints.key(number)));
-            points.remove(number);
+                .orElse(0);
+        Set<Long> expired = new TreeSet<>(numbers.headSet(oldest));
+        PointSchedule.expired(all, keep).forEach(point -> expired.add(point.number()));
+        delete(expired);
+        replay(point -> true, this::rewrite);
+        // A point whose objects are unknown may need any of them.
+        if (points.keySet().stream().allMatch(used::includes)) {
+            KeySet unused = stored.present().minus(needed());
+            unused.names().removeIf(key -> key.startsWith(BackupPoints.COMMON_PREFIX));
+            if (unused.size() > 0 && isCurrent()) {
+                unused.forEachBatch(stored::delete);
+            }
         }
-        List<String> unused = objects.entrySet().stream()
-                .filter(object -> object.getValue().droppedAt <= oldest && object.getValue().sizeBytes >= 0)
-                .map(Map.Entry::getKey)
-                .toList();
-        for (int start = 0; start < unused.size(); start += DELETES_AT_ONCE) {
-            List<String> keys = unused.subList(start, Math.min(unused.size(), start + DELETES_AT_ONCE));
-            delete(keys);
-            keys.forEach(key -> held(key).sizeBytes = -1);
-        }
-        // While a stored point lists a key as dropped, a later point that uses it must list it as returned.
-        objects.values().removeIf(held -> held.droppedAt < oldest);
     }
 
-    private void delete(List<String> keys) {
-        backup.await(new ObjectMirrorStore(backup.writable()).delete(keys));
+    /** Deletes the newest points, which end at this offset, but not their objects. */
+    void discard(long endOffset) {
+        newestObjects = Optional.empty();
+        delete(points().stream()
+                .filter(point -> point.endOffset() == endOffset)
+                .map(BackupPoint::number)
+                .collect(Collectors.toSet()));
+    }
+
+    private void delete(Set<Long> deleted) {
+        if (!deleted.isEmpty()) {
+            stored.delete(deleted.stream()
+                    .flatMap(number -> Stream.of(BackupPoints.copyKey(number), BackupPoints.key(number)))
+                    .toList());
+            numbers.removeAll(deleted);
+            points.keySet().removeAll(deleted);
+            broken.keySet().removeAll(deleted);
+        }
+        index();
     }
 }

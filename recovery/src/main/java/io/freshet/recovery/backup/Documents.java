@@ -63,6 +63,20 @@ final class Documents {
         }
     }
 
+    /** Empty if the object is missing, or damaged in two reads. */
+    static <T> Optional<T> readIntact(OpenStore store, String key, Class<T> type) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                return read(store, key, type);
+            } catch (FreshetException e) {
+                if (e.kind() != ErrorKind.CORRUPT) {
+                    throw e;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Creates the object unless it exists, and returns what it then holds. */
     static <T> T agree(OpenStore store, String key, T proposed, Class<T> type) {
         return create(store, key, encode(proposed))

@@ -9,11 +9,9 @@ import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.recovery.OpenStore;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the data objects in a cluster's store with its mirror. The mirror alone shows neither that objects were deleted behind the
@@ -25,42 +23,63 @@ final class SourceAudit {
 
     private static final int PAGE = 1000;
 
-    private SourceAudit() {}
+    private final OpenStore source;
+    private @Nullable ListingPass listing;
+    private KeySet lost = new KeySet();
+    private int maxPages = Integer.MAX_VALUE;
+    private long startedAtMs;
+
+    SourceAudit(OpenStore source) {
+        this.source = source;
+    }
 
     /**
-     * Lists all data objects.
+     * Continues the listing of the data objects, or starts one if that is due. Only the first listing takes a single call.
      *
-     * @param mirroredAtMs when the last mirror segment was written, by the store's clock
-     * @return the live objects that the store lacks, which the cluster may have deleted since {@code state}
+     * @return whether it listed anything
      * @throws FreshetException INVALID if the cluster has uploaded objects since the mirror ended
      */
-    static List<String> missingObjects(OpenStore source, MirroredState state, long mirroredAtMs, long nowMs) {
-        LongStream.Builder listed = LongStream.builder();
-        source.forEachPage(ObjectKeys.DATA_PREFIX, page -> {
-            for (ObjectStat object : page) {
-                long id = ObjectKeys.objectId(object.key());
-                listed.add(id);
-                if (id >= 0
-                        && object.modifiedAtMs() > mirroredAtMs
-                        && object.modifiedAtMs() < nowMs - COMMIT_DELAY_MS
-                        && !state.manifests().isObjectKnown(id)) {
-                    throw new FreshetException(
-                            ErrorKind.INVALID,
-                            "The metadata mirror in " + source.describe() + " was last written at "
-                                    + Instant.ofEpochMilli(mirroredAtMs) + ", but " + object.key() + " was uploaded at "
-                                    + Instant.ofEpochMilli(object.modifiedAtMs())
-                                    + ". The mirror is off or stalled; check metadata.mirror and the quorum leader's log");
-                }
+    boolean run(MirroredState state, KeySet live, String lastSegment, long nowMs, long periodMs) {
+        // A busy cluster deletes some objects during every listing, so they are checked against later states.
+        lost = lost.intersection(live);
+        lost.copy().keys().takeWhile(key -> source.stat(key).isPresent()).forEach(key -> lost.set(key, false));
+        ListingPass pass = listing;
+        if (pass == null) {
+            if (lost.size() > 0 || Math.abs(nowMs - startedAtMs) < periodMs) {
+                return false;
             }
-        });
-        long[] ids = listed.build().sorted().toArray();
-        List<String> missing = new ArrayList<>();
-        forEachLivePage(
-                state,
-                page -> page.stream()
-                        .filter(object -> Arrays.binarySearch(ids, object.objectId()) < 0)
-                        .forEach(object -> missing.add(ObjectKeys.dataKey(object.objectId()))));
-        return missing;
+            pass = new ListingPass(source, ObjectKeys.DATA_PREFIX, live);
+            listing = pass;
+            startedAtMs = nowMs;
+        }
+        long mirroredAtMs =
+                source.stat(lastSegment).map(ObjectStat::modifiedAtMs).orElse(Long.MAX_VALUE);
+        if (pass.advance(maxPages, object -> requireMirrored(object, state, mirroredAtMs, nowMs))) {
+            lost = pass.unseen().intersection(live);
+            listing = null;
+            maxPages = ListingPass.PAGES_PER_ROUND;
+        }
+        return true;
+    }
+
+    /** The live objects that the store lacks, which the cluster may have deleted since the last state. */
+    KeySet lost() {
+        return lost;
+    }
+
+    private void requireMirrored(ObjectStat object, MirroredState state, long mirroredAtMs, long nowMs) {
+        if (object.modifiedAtMs() <= mirroredAtMs || object.modifiedAtMs() >= nowMs - COMMIT_DELAY_MS) {
+            return;
+        }
+        long id = ObjectKeys.objectId(object.key());
+        if (id >= 0 && !state.manifests().isObjectKnown(id)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The metadata mirror in " + source.describe() + " was last written at "
+                            + Instant.ofEpochMilli(mirroredAtMs) + ", but " + object.key() + " was uploaded at "
+                            + Instant.ofEpochMilli(object.modifiedAtMs())
+                            + ". The mirror is off or stalled; check metadata.mirror and the quorum leader's log");
+        }
     }
 
     static void forEachLivePage(MirroredState state, Consumer<List<LiveObject>> visitor) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the age of the backup from its process, which can neither write to the cluster's store nor connect to a node. Thread-safe. */
+/** Reads the state of the backup from its process, which can neither write to the cluster's store nor connect to a node. Thread-safe. */
 public final class BackupCheck {
     public static final String URL_CONFIG = "backup.metrics.url";
 
@@ -36,6 +36,11 @@ public final class BackupCheck {
         } catch (IOException | IllegalArgumentException e) {
             metrics = "";
         }
+        return problemsIn(metrics);
+    }
+
+    /** Returns the most serious problem. */
+    static List<Problem> problemsIn(String metrics) {
         Matcher age = AGE.matcher(metrics);
         if (!age.find()) {
             return List.of(Problem.bad(
@@ -46,12 +51,42 @@ public final class BackupCheck {
         }
         String advice =
                 "Check the log of the backup process. If it reports that the store lacks objects, check the bucket's lifecycle rules at once";
+        long inSource = damaged(metrics, "source");
+        if (inSource > 0) {
+            return List.of(Problem.bad(
+                    "backup", "", "The backup cannot read " + inSource + " objects of the cluster's store", advice));
+        }
+        String verify =
+                "Run bin/freshet storage backup --verify with --bucket, and check the lifecycle rules of the backup's bucket";
+        long inNewest = damaged(metrics, "newest_point");
+        if (inNewest > 0) {
+            return List.of(Problem.bad(
+                    "backup",
+                    "",
+                    "The newest point of the backup has " + inNewest + " missing or damaged objects",
+                    verify));
+        }
         if (age.group(1).equals("+Inf")) {
             return List.of(Problem.bad("backup", "", "The backup has no point yet", advice));
         }
         Duration old = Duration.ofSeconds(Long.parseLong(age.group(1)));
-        return old.compareTo(MAX_AGE) > 0
-                ? List.of(Problem.bad("backup", "", "The backup is " + old.toMinutes() + " minutes old", advice))
-                : List.of();
+        if (old.compareTo(MAX_AGE) > 0) {
+            return List.of(Problem.bad("backup", "", "The backup is " + old.toMinutes() + " minutes old", advice));
+        }
+        long inOlder = damaged(metrics, "older_points");
+        return inOlder == 0
+                ? List.of()
+                : List.of(Problem.note(
+                        "backup",
+                        "",
+                        "Older points of the backup have " + inOlder + " missing or damaged objects",
+                        verify));
+    }
+
+    /** The process of release 0.4.0 does not have this metric. */
+    private static long damaged(String metrics, String scope) {
+        Matcher count = Pattern.compile("(?m)^freshet_backup_damaged_objects\\{scope=\"" + scope + "\"} (\\d{1,15})$")
+                .matcher(metrics);
+        return count.find() ? Long.parseLong(count.group(1)) : 0;
     }
 }
