@@ -130,6 +130,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot send requests to {{ $value }} active brokers"
           description: Transactions, share groups and tables may fail. The server log shows whether the connection fails or the requests are denied.
+      - alert: FreshetAddressMisdirected
+        expr: freshet_listeners_misdirected > 0
+        for: 2m
+        labels: {severity: critical, check: broker}
+        annotations:
+          summary: "An advertised address of {{ $labels.instance }} leads to another node"
+          description: freshet status shows the listener. Give each broker its own address in advertised.listeners.
+      - alert: FreshetDiskLow
+        expr: freshet_disk_low > 0
+        for: 1m
+        labels: {severity: critical, check: disk}
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} is nearly full"
+          description: Enlarge the disk or free up space, but do not delete the node's files.
+      - alert: FreshetDiskFilling
+        expr: freshet_disk_free_bytes < 0.2 * freshet_disk_size_bytes and predict_linear(freshet_disk_free_bytes[1h], 4 * 3600) < 0
+        for: 15m
+        labels: {severity: warning, check: disk}
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} will be full within 4 hours"
+          description: Enlarge the disk. If it holds the object store, a shorter retention also helps.
       - alert: FreshetCertificateRenewalRejected
         expr: freshet_tls_renewal_rejected > 0
         for: 5m
@@ -255,10 +276,17 @@ groups:
         annotations:
           summary: "Clients in other or unknown zones transfer {{ $value | humanize1024 }}B/s although zone routing is on"
           description: freshet cost lists the clients without a zone. Also check that every zone has an active broker.
+      - alert: FreshetGroupOutsideLog
+        expr: freshet_group_offsets_outside_log > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} has {{ $value }} committed offsets outside the log"
+          description: Its consumers may skip or repeat records. The console shows the partitions. Reset the offsets, or delete the group if it is unused.
       - alert: FreshetGroupLate
         expr: kafka_consumergroup_group_max_lag_seconds > 600 and deriv(kafka_consumergroup_group_max_lag_seconds[10m]) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind and is not catching up"
-          description: Check that the group's consumers are running (kafka-consumer-groups.sh --describe) and that there are enough of them.
+          description: Check that the group's consumers are running (see the console) and that there are enough of them.

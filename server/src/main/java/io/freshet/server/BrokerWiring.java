@@ -26,8 +26,6 @@ import io.freshet.broker.metrics.QuorumSeries;
 import io.freshet.broker.metrics.RequestTimeSeries;
 import io.freshet.broker.partition.Ownership;
 import io.freshet.broker.partition.Partitions;
-import io.freshet.broker.peers.PeerHealth;
-import io.freshet.broker.peers.PeerRequestApi;
 import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.quota.ConnectionQuotas;
 import io.freshet.broker.undo.UndoService;
@@ -216,7 +214,7 @@ final class BrokerWiring {
         KafkaServer network = acceptClients(quorum, registration, kafka, http);
         LeaseHealth lease = extendLease(
                 quorum, registration.membership.lease(), context.topics().partitions(), wal);
-        PeerHealth peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
+        Supplier<List<String>> peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         FailoverWarning failover = new FailoverWarning(config, quorum.node);
         ReplicaWarning replicaWarning =
                 new ReplicaWarning(config, quorum.node, context.topics().configs());
@@ -231,6 +229,7 @@ final class BrokerWiring {
                         failover::text,
                         replicaWarning::all,
                         kafka.outcomes()::failing,
+                        quorum.wiring.disks(),
                         kafka.check()));
 
         watchForFailures(quorum, registration, wal);
@@ -380,7 +379,7 @@ final class BrokerWiring {
                         runtime.scheduler()));
         runtime.scheduler().schedule(0, loads::reportIfEmpty);
         PeerRequestRouter peerRequests = new PeerRequestRouter();
-        new PeerRequestApi(peerRequests, quorum.wiring.permissions()).register(kafka.router());
+
         return new FeatureContext(
                 config,
                 new FeatureContext.Services(
@@ -409,7 +408,8 @@ final class BrokerWiring {
                         http.registryRoutes(),
                         peerRequests,
                         kafka.clientQuotas()),
-                new PeerWiring(config, runtime, quorum.node).open(peerRequests, opened),
+                new PeerWiring(config, runtime, quorum.node)
+                        .open(peerRequests, kafka.router(), quorum.wiring.permissions(), opened),
                 shared);
     }
 
@@ -484,10 +484,11 @@ final class BrokerWiring {
     }
 
     /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
-    private List<String> consoleProblems(PeerHealth peers, LeaseHealth lease, WalWiring wal, FencingHealth fencing) {
+    private List<String> consoleProblems(
+            Supplier<List<String>> peers, LeaseHealth lease, WalWiring wal, FencingHealth fencing) {
         List<String> problems = new ArrayList<>(readiness.notReadyReasons());
         problems.addAll(runtime.security().problems());
-        problems.addAll(peers.problems());
+        problems.addAll(peers.get());
         problems.addAll(lease.warnings());
         problems.addAll(wal.warnings());
         problems.addAll(fencing.warnings());

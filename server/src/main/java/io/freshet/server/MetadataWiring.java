@@ -40,6 +40,8 @@ import io.freshet.metadata.remote.CommandRouting;
 import io.freshet.metadata.remote.EnvelopeChannel;
 import io.freshet.metadata.remote.EnvelopeSettings;
 import io.freshet.metadata.undo.UndoState;
+import io.freshet.server.health.BlockingCheck;
+import io.freshet.server.health.DiskSpace;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaAdmission;
 import io.freshet.server.health.SocketProbes;
@@ -48,6 +50,7 @@ import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
 import io.freshet.server.quorum.ControllerListener;
 import io.freshet.server.quorum.ControllerRegistrar;
+import io.freshet.server.quorum.DiskQueries;
 import io.freshet.server.quorum.VoterReplicas;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.Replica;
@@ -98,6 +101,7 @@ public final class MetadataWiring {
     private Supplier<List<String>> replicaProblems = List::of;
     private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
+    private @Nullable DiskQueries disks;
 
     public MetadataWiring(ServerConfig config, NodeRuntime runtime) {
         this(config, runtime, () -> false);
@@ -163,12 +167,16 @@ public final class MetadataWiring {
         permissions.follow(node);
         LeaderForwarder forward = new LeaderForwarder(node, config.nodeId(), peers);
         leader = forward;
+        DiskSpace space = new DiskSpace(config, runtime.meters());
+        opened.add("disk check", new BlockingCheck("freshet-disk-check", runtime.scheduler(), space::measure))
+                .runSoon();
+        disks = new DiskQueries(node, space::low, peers, runtime.scheduler());
         node.addListener((delta, image) -> configurations.set(image.configs()));
         listener.ifPresent(bound -> {
             LocalReplica local = ReplicaWiring.start(config, runtime, node, rejoins, opened);
             replica = Optional.of(local);
             replicaProblems = new ReplicaAdmission(config.nodeId(), node, local)::problems;
-            bound.serve(node, brokerConfigs, forward, permissions.permissions(), local);
+            bound.serve(node, brokerConfigs, forward, permissions.permissions(), local, disks());
         });
         if (quorum.isController()) {
             opened.add("controller registration", registering(node)).register();
@@ -182,6 +190,10 @@ public final class MetadataWiring {
                 "metadata mirror",
                 () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
         return node;
+    }
+
+    DiskQueries disks() {
+        return Objects.requireNonNull(disks, "the metadata node is not started");
     }
 
     /** Opens no connection until one is needed. */

@@ -59,7 +59,8 @@ record MetricsWiring(ServerConfig config, NodeRuntime runtime) {
                         partitions,
                         peers,
                         topic -> kafka.configOf(topic).compact,
-                        thread),
+                        thread,
+                        runtime.scheduler()),
                 runtime.clock());
         endpoints.add(new GroupSeries(lags, metadata.clusterId()), lags::query);
         return lags;

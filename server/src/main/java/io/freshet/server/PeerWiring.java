@@ -1,21 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server;
 
+import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.PeerClientSettings;
 import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.config.PeerListener;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.peers.PeerHealth;
+import io.freshet.broker.peers.PeerRequestApi;
 import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.Recipient;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
+import io.freshet.server.health.AdvertisedAddresses;
+import io.freshet.server.health.BlockingCheck;
 import io.freshet.server.lifecycle.NodeRuntime;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.metadata.BrokerRegistration;
 
@@ -24,7 +34,10 @@ record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadat
     private static final int MAX_REQUESTS_IN_FLIGHT = 16;
 
     /** @param peerRequests handles the requests that this broker sends to itself */
-    FeatureContext.Cluster open(PeerRequestRouter peerRequests, OpenedParts opened) {
+    FeatureContext.Cluster open(
+            PeerRequestRouter peerRequests, ApiRouter router, Permissions permissions, OpenedParts opened) {
+        new PeerRequestApi(peerRequests, permissions).register(router);
+        router.wrap(ApiKeys.ENVELOPE, new Recipient(metadata.clusterId(), config.nodeId())::guard);
         PeerListener listener = config.brokerPeers();
         Peers peers = opened.add(
                 "connections to other brokers",
@@ -44,8 +57,8 @@ record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadat
                 runtime.clock());
     }
 
-    /** Starts to probe the other brokers, and this one if a connection to it depends on TLS or SASL. */
-    PeerHealth watch(FeatureContext context, OpenedParts opened) {
+    /** Starts to probe the other brokers, and this one if a connection to it depends on TLS or SASL. Returns the problems. */
+    Supplier<List<String>> watch(FeatureContext context, OpenedParts opened) {
         PeerListener listener = config.brokerPeers();
         boolean probesItself = listener.protocol() != SecurityProtocol.PLAINTEXT;
         context.endpoints().peerRequests().add(Peers.PROBE, request -> CompletableFuture.completedFuture(true));
@@ -60,7 +73,10 @@ record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadat
                 runtime.meters());
         var probing = runtime.scheduler().scheduleRepeatedly(PeerHealth.PERIOD_MS, health::check);
         opened.add("probes of other brokers", probing::cancel);
-        return health;
+        AdvertisedAddresses addresses = new AdvertisedAddresses(config, metadata, runtime.meters());
+        opened.add("address check", new BlockingCheck("freshet-address-check", runtime.scheduler(), addresses::probe));
+        return () -> Stream.concat(addresses.problems().stream(), health.problems().stream())
+                .toList();
     }
 
     private Map<String, Object> clientSettings() {

@@ -29,6 +29,7 @@ public record BrokerStatus(
         Supplier<Optional<String>> failoverWarning,
         Supplier<List<ReplicaShortfall>> replicaShortfalls,
         Supplier<List<FailingPartition>> failingPartitions,
+        LowDisks disks,
         RequestHandler requests) {
     /** What to do about a WAL that cannot fail over. */
     public static final String FAILOVER_ADVICE =

@@ -3,14 +3,19 @@ package io.freshet.broker.lag;
 
 import io.freshet.broker.api.InternalCall;
 import io.freshet.broker.api.InternalGroups;
-import java.util.ArrayList;
+import io.freshet.common.runtime.Scheduler;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -21,42 +26,77 @@ import org.apache.kafka.coordinator.group.Group.GroupType;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 
 /** Asks this broker's coordinator for its groups, their members and what they have committed. */
-record CoordinatedGroups(GroupCoordinator coordinator) {
-    /** One group and the offsets that it has committed. */
-    record Committed(ListedGroup group, int members, Map<TopicPartition, Long> offsets) {}
+record CoordinatedGroups(GroupCoordinator coordinator, Scheduler scheduler) {
+    /** The state of a share group is on other brokers, which must not delay the lag of all groups. */
+    private static final long SHARE_TIMEOUT_MS = 5_000;
 
-    /** Every group but those that share records, which commit no offsets. */
+    /**
+     * One group and the offsets that it has committed.
+     *
+     * @param shareLags of a share group, which may have acknowledged records beyond its start offsets
+     */
+    record Committed(
+            ListedGroup group, int members, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> shareLags) {
+        /** Estimated for a share group, whose stored start offset does not reflect its latest acknowledgments. */
+        long nextOffset(TopicPartition partition, long committedOffset, long endOffset) {
+            Long lag = shareLags.get(partition);
+            return lag == null ? committedOffset : Math.max(committedOffset, endOffset - lag);
+        }
+    }
+
     CompletableFuture<List<Committed>> all() {
         return coordinator
                 .listGroups(new InternalCall(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
                 .thenCompose(listed -> {
                     List<ListedGroup> groups = listed.groups().stream()
-                            .filter(group ->
-                                    typeOf(group) != GroupType.SHARE && !InternalGroups.includes(group.groupId()))
+                            .filter(group -> !InternalGroups.includes(group.groupId()))
                             .toList();
-                    Map<String, Map<TopicPartition, Long>> offsets = new ConcurrentHashMap<>();
-                    CompletableFuture<?>[] requested = groups.stream()
-                            .map(group -> offsetsOf(group.groupId())
-                                    .thenAccept(committed -> offsets.put(group.groupId(), committed)))
-                            .toArray(CompletableFuture<?>[]::new);
-                    return CompletableFuture.allOf(requested)
-                            .handle((all, failure) -> failure) // a group that went meanwhile is left out
-                            .thenCompose(ignored -> members(groups))
-                            .thenApply(members -> together(groups, members, offsets));
+                    return members(groups).thenCompose(members -> withOffsets(groups, members));
                 });
     }
 
-    private static List<Committed> together(
-            List<ListedGroup> groups, Map<String, Integer> members, Map<String, Map<TopicPartition, Long>> offsets) {
-        List<Committed> all = new ArrayList<>();
-        for (ListedGroup group : groups) {
-            Map<TopicPartition, Long> committed = offsets.get(group.groupId());
-            if (committed != null) {
-                int count = members.getOrDefault(group.groupId(), (int) GroupLag.UNKNOWN);
-                all.add(new Committed(group, count, committed));
-            }
+    /** Omits a group that was deleted meanwhile, or whose offsets are unavailable. */
+    private CompletableFuture<List<Committed>> withOffsets(List<ListedGroup> groups, Map<String, Integer> members) {
+        Queue<Committed> found = new ConcurrentLinkedQueue<>();
+        CompletableFuture<?>[] requested = groups.stream()
+                .map(group -> withOffsets(group, members.getOrDefault(group.groupId(), (int) GroupLag.UNKNOWN))
+                        .thenAccept(found::add))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(requested).handle((all, failure) -> List.copyOf(found));
+    }
+
+    private CompletableFuture<Committed> withOffsets(ListedGroup group, int members) {
+        if (typeOf(group) != GroupType.SHARE) {
+            return offsetsOf(group.groupId()).thenApply(offsets -> new Committed(group, members, offsets, Map.of()));
         }
-        return all;
+        CompletableFuture<Committed> result = coordinator
+                .describeShareGroupAllOffsets(
+                        new InternalCall(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS),
+                        new DescribeShareGroupOffsetsRequestGroup()
+                                .setGroupId(group.groupId())
+                                .setTopics(null))
+                .thenApply(response -> ofShareGroup(group, members, response));
+        Scheduler.Cancellable timeout = scheduler.schedule(SHARE_TIMEOUT_MS, () -> result.cancel(false));
+        return result.whenComplete((found, failure) -> timeout.cancel());
+    }
+
+    private static Committed ofShareGroup(
+            ListedGroup group, int members, DescribeShareGroupOffsetsResponseGroup response) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        Committed committed = new Committed(group, members, new HashMap<>(), new HashMap<>());
+        response.topics()
+                .forEach(topic -> topic.partitions().forEach(partition -> {
+                    if (Topic.isValid(topic.topicName())
+                            && partition.errorCode() == Errors.NONE.code()
+                            && partition.startOffset() >= 0) {
+                        TopicPartition id = new TopicPartition(topic.topicName(), partition.partitionIndex());
+                        committed.offsets.put(id, partition.startOffset());
+                        if (partition.lag() >= 0) {
+                            committed.shareLags.put(id, partition.lag());
+                        }
+                    }
+                }));
+        return committed;
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> offsetsOf(String group) {
@@ -92,7 +132,16 @@ record CoordinatedGroups(GroupCoordinator coordinator) {
                         new InternalCall(ApiKeys.CONSUMER_GROUP_DESCRIBE), named(groups, GroupType.CONSUMER))
                 .thenAccept(described -> described.forEach(
                         group -> counts.put(group.groupId(), group.members().size())));
-        return CompletableFuture.allOf(classic, consumer).handle((all, failure) -> counts);
+        CompletableFuture<?> share = coordinator
+                .shareGroupDescribe(new InternalCall(ApiKeys.SHARE_GROUP_DESCRIBE), named(groups, GroupType.SHARE))
+                .thenAccept(described -> described.forEach(
+                        group -> counts.put(group.groupId(), group.members().size())));
+        CompletableFuture<?> streams = coordinator
+                .streamsGroupDescribe(
+                        new InternalCall(ApiKeys.STREAMS_GROUP_DESCRIBE), named(groups, GroupType.STREAMS), false)
+                .thenAccept(described -> described.forEach(
+                        group -> counts.put(group.groupId(), group.members().size())));
+        return CompletableFuture.allOf(classic, consumer, share, streams).handle((all, failure) -> counts);
     }
 
     private static List<String> named(List<ListedGroup> groups, GroupType type) {

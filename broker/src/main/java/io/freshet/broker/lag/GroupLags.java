@@ -7,6 +7,7 @@ import io.freshet.broker.lag.GroupLag.PartitionLag;
 import io.freshet.broker.lag.UnreadTimes.Position;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,10 +64,11 @@ public final class GroupLags {
             PartitionLogs local,
             BrokerRequests peers,
             Predicate<String> isCompacted,
-            Executor executor) {}
+            Executor executor,
+            Scheduler scheduler) {}
 
     public GroupLags(GroupCoordinator coordinator, Sources sources, Clock clock) {
-        this.groups = new CoordinatedGroups(coordinator);
+        this.groups = new CoordinatedGroups(coordinator, sources.scheduler);
         this.metadata = sources.metadata;
         this.reads =
                 new PartitionReads(sources.nodeId, sources.listener, sources.metadata, sources.local, sources.peers);
@@ -101,7 +103,7 @@ public final class GroupLags {
 
     /** The lag of a reader that resumes at these offsets without a group having committed them, such as a table's publisher. */
     public CompletableFuture<GroupLag> behind(String name, Map<TopicPartition, Long> offsets) {
-        return measure(List.of(new Committed(new ListedGroup().setGroupId(name), 0, offsets)))
+        return measure(List.of(new Committed(new ListedGroup().setGroupId(name), 0, offsets, Map.of())))
                 .thenApply(found -> found.get(0));
     }
 
@@ -159,7 +161,9 @@ public final class GroupLags {
                                 group.offsets().forEach((partition, offset) -> {
                                     Held log = held.get(partition);
                                     if (log != null && offset < log.endOffset) {
-                                        unread.put(log.next(offset), log.endOffset);
+                                        unread.put(
+                                                log.next(group.nextOffset(partition, offset, log.endOffset)),
+                                                log.endOffset);
                                     }
                                 });
                             }
@@ -185,13 +189,23 @@ public final class GroupLags {
         committed.offsets().forEach((partition, offset) -> {
             Held log = held.get(partition);
             if (log == null) {
-                partitions.add(lag(partition, offset, GroupLag.UNKNOWN, GroupLag.UNKNOWN, GroupLag.UNKNOWN));
-            } else if (offset >= log.endOffset) {
-                partitions.add(lag(partition, offset, log.endOffset, 0, 0));
-            } else {
-                long behindMs = ageMs(timestamps.get(log.next(offset)));
-                partitions.add(lag(partition, offset, log.endOffset, log.endOffset - offset, behindMs));
+                partitions.add(new PartitionLag(
+                        partition.topic(),
+                        partition.partition(),
+                        offset,
+                        GroupLag.UNKNOWN,
+                        GroupLag.UNKNOWN,
+                        GroupLag.UNKNOWN,
+                        false));
+                return;
             }
+            long nextOffset = committed.nextOffset(partition, offset, log.endOffset);
+            long records = Math.max(0, log.endOffset - nextOffset);
+            long behindMs = records == 0 ? 0 : ageMs(timestamps.get(log.next(nextOffset)));
+            boolean isOutsideLog =
+                    nextOffset < log.startOffset || (offset > log.endOffset && !reads.isLocalCopy(partition));
+            partitions.add(new PartitionLag(
+                    partition.topic(), partition.partition(), offset, log.endOffset, records, behindMs, isOutsideLog));
         });
         partitions.sort(Comparator.comparing(PartitionLag::topic).thenComparing(PartitionLag::partition));
         return new GroupLag(
@@ -200,10 +214,6 @@ public final class GroupLags {
                 committed.group().groupState(),
                 committed.members(),
                 partitions);
-    }
-
-    private static PartitionLag lag(TopicPartition partition, long committed, long end, long records, long behindMs) {
-        return new PartitionLag(partition.topic(), partition.partition(), committed, end, records, behindMs);
     }
 
     private long ageMs(@Nullable Long timestampMs) {

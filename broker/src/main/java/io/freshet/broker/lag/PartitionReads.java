@@ -4,6 +4,7 @@ package io.freshet.broker.lag;
 import io.freshet.broker.coordinator.BrokerRequests;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLogs;
+import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
@@ -101,6 +102,11 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
                 }
             }
         });
+    }
+
+    /** Whether a cluster link copies the partition to this broker. Its groups may be ahead of the copy. */
+    boolean isLocalCopy(TopicPartition partition) {
+        return local.log(partition).orElse(null) instanceof PartitionQueries log && log.sourceEnd() != null;
     }
 
     /** The log start; what the quorum knows of it if the partition is led elsewhere. */

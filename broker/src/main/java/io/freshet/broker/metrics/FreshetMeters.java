@@ -42,6 +42,10 @@ public final class FreshetMeters {
                         freshet_tls_certificate_validity_seconds | listener | Length of that certificate's validity period
                         freshet_tls_renewal_rejected | listener | 1 while the listener keeps its old keys and certificates because the new ones cannot be used
                         freshet_partitions_failing | | Partitions, including those of coordinators, whose requests have failed or hung on this broker for 30 seconds
+                        freshet_listeners_misdirected | | Listeners whose advertised address is also another broker's, or leads to another node
+                        freshet_disk_free_bytes | directory | Free space on the disk of a directory that this node writes to
+                        freshet_disk_size_bytes | directory | Size of that disk; 0 if the directory does not exist
+                        freshet_disk_low | directory | 1 while that disk is nearly full
                         freshet_peers_unreachable | | Active brokers that this broker cannot connect to, or that deny its requests
                         """),
                 MetricGroup.of("Block WAL", """

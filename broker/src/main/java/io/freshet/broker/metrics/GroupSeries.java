@@ -44,6 +44,8 @@ public record GroupSeries(GroupLags lags, String clusterId) implements SeriesSou
                             .mapToLong(partition -> Math.max(0, partition.records()))
                             .sum());
         });
+        text.add(Series.GROUP_OFFSETS_OUTSIDE_LOG, SeriesText.labels(Series.GROUP_OFFSETS_OUTSIDE_LOG, name), (double)
+                group.offsetsOutsideLog());
         if (group.behindMs() >= 0) {
             text.add(
                     Series.GROUP_MAX_LAG_SECONDS,

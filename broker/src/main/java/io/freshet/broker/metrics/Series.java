@@ -148,6 +148,11 @@ public enum Series {
             "consumergroup",
             "topic"),
     GROUP_MEMBERS(GAUGE, "kafka_consumergroup_members", "Members of a group", "consumergroup"),
+    GROUP_OFFSETS_OUTSIDE_LOG(
+            GAUGE,
+            "freshet_group_offsets_outside_log",
+            "Committed offsets of a group that are before the start or beyond the end of their log",
+            "group"),
     GROUP_MAX_LAG_SECONDS(
             GAUGE,
             "kafka_consumergroup_group_max_lag_seconds",

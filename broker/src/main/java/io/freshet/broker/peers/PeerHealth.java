@@ -67,6 +67,11 @@ public final class PeerHealth {
                             id,
                             "broker " + id + " denies the requests of this broker on listener " + listener
                                     + ". Add the brokers' principal to super.users");
+                } else if (error == Recipient.WRONG_NODE) {
+                    failed(
+                            id,
+                            "another node responds at the address of broker " + id + " on listener " + listener
+                                    + ". Correct that broker's advertised.listeners");
                 } else {
                     succeeded(id);
                 }

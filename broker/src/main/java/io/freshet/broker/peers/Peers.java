@@ -6,7 +6,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
-import io.freshet.rpc.EnvelopeProtocol;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -120,11 +119,17 @@ public final class Peers implements AutoCloseable {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE, "Broker " + brokerId + " is currently unreachable; retry"));
         }
-        return requests.send(node, EnvelopeProtocol.BROKER_QUERY.wrap(PeerRequest.encode(request)))
+        return requests.send(node, new Recipient(metadata.clusterId(), brokerId).envelope(request))
                 .thenApply(EnvelopeResponse.class::cast);
     }
 
-    static <T> T read(EnvelopeResponse response, int brokerId, Class<T> type) {
+    public static <T> T read(EnvelopeResponse response, int brokerId, Class<T> type) {
+        if (response.error() == Recipient.WRONG_NODE) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Another node responds at the address of broker " + brokerId
+                            + "; correct its advertised.listeners");
+        }
         if (response.error() != Errors.NONE || response.responseData() == null) {
             // A broker that does not know the subject responds with INVALID_REQUEST and logs nothing.
             String advice = response.error() == Errors.INVALID_REQUEST

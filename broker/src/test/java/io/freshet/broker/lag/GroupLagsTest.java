@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.fake.ControlFixture;
+import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.lag.GroupLag.PartitionLag;
 import io.freshet.broker.partition.PartitionLog;
@@ -13,6 +14,7 @@ import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -79,7 +82,8 @@ class GroupLagsTest {
                         logs,
                         (to, request) -> CompletableFuture.failedFuture(new AssertionError("no other broker")),
                         topic -> isCompacted,
-                        Runnable::run),
+                        Runnable::run,
+                        new ManualScheduler()),
                 time);
     }
 
@@ -95,12 +99,12 @@ class GroupLagsTest {
                 .advance();
         commit(3);
 
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 5, 2, 60_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 5, 2, 60_000, false));
         time.nowMs.addAndGet(7_000);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 5, 2, 67_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 5, 2, 67_000, false));
         events.add(batch(5, 106_000)).advance();
         time.nowMs.addAndGet(7_000);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 6, 3, 74_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 6, 3, 74_000, false));
         assertThat(events.reads).isEqualTo(1);
         assertThat(events.references).hasValue(0);
     }
@@ -112,10 +116,10 @@ class GroupLagsTest {
         assertThat(lag().behindMs()).isEqualTo(90_000);
         time.nowMs.addAndGet(2_000);
         commit(3);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 4, 1, 3_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 3, 4, 1, 3_000, false));
         time.nowMs.addAndGet(2_000);
         commit(4);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 4, 4, 0, 0));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 4, 4, 0, 0, false));
     }
 
     @Test
@@ -123,11 +127,11 @@ class GroupLagsTest {
         isCompacted = true;
         events.add(batch(0, 10_000)).add(batch(1, 20_000)).add(batch(7, 80_000)).advance();
         commit(1);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 8, 7, 80_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 8, 7, 80_000, false));
 
         events.removeBatch(1);
         time.nowMs.addAndGet(61_000);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 8, 7, 81_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 8, 7, 81_000, false));
     }
 
     @Test
@@ -136,7 +140,7 @@ class GroupLagsTest {
                 1, 30_000, 0, 7L, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0));
         events.add(batch(0, 10_000)).add(end).advance();
         commit(1);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 2, 1, 0));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 1, 2, 1, 0, false));
     }
 
     @Test
@@ -144,7 +148,20 @@ class GroupLagsTest {
         events.add(batch(0, 10_000)).add(batch(1, 20_000)).advance();
         events.logStartOffset = 1;
         commit(0);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 0, 2, 2, 80_000));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 0, 2, 2, 80_000, true));
+    }
+
+    @Test
+    void anOffsetBeyondTheEndIsFlagged() {
+        events.add(batch(0, 10_000)).advance();
+        commit(5_000);
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 5_000, 1, 0, 0, true));
+    }
+
+    @Test
+    void aShareGroupContinuesAfterItsAcknowledgedRecords() {
+        var group = new CoordinatedGroups.Committed(new ListedGroup(), 0, Map.of(EVENTS, 0L), Map.of(EVENTS, 3L));
+        assertThat(group.nextOffset(EVENTS, 0, 10)).isEqualTo(7);
     }
 
     @Test
@@ -152,7 +169,7 @@ class GroupLagsTest {
         events.add(batch(0, 10_000)).advance();
         events.readFailure = new IllegalStateException("the store is gone");
         commit(0);
-        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 0, 1, 1, GroupLag.UNKNOWN));
+        assertThat(lag()).isEqualTo(new PartitionLag("events", 0, 0, 1, 1, GroupLag.UNKNOWN, false));
     }
 
     private PartitionLag lag() {

@@ -7,6 +7,7 @@ import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The response of a JSON endpoint that every broker serves. */
 public record NodeEndpoint(String path, String json) {
@@ -24,11 +25,24 @@ public record NodeEndpoint(String path, String json) {
                 }
                 failure = http.unexpectedStatus(
                         response.status() < 500 ? ErrorKind.DENIED : ErrorKind.UNAVAILABLE, path, response);
+                if (response.status() == 503) {
+                    failure = whyNotReady(http, address).orElse(failure);
+                }
             } catch (IOException | IllegalArgumentException e) {
                 failure = http.noResponse("broker", e);
             }
         }
         throw failure;
+    }
+
+    private static Optional<FreshetException> whyNotReady(NodeHttp http, String address) throws IOException {
+        return Optional.of(http.get("/readyz", TIMEOUT))
+                .filter(ready -> ready.status() == 503)
+                .map(ready -> new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        "The node at " + HttpAuthenticationOptions.url(address) + " is not ready: "
+                                + ready.body().strip()
+                                + ". Retry, or see docs/operations/troubleshooting.md#a-node-does-not-start"));
     }
 
     public <T> T as(Class<T> type) {

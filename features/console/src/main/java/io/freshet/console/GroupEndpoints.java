@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /api/groups}: consumer groups and how late they are. */
 record GroupEndpoints(ClusterView view) {
+    /** As in the alert FreshetGroupLate. */
+    private static final long LATE_MS = 600_000;
+
+    private static final int MAX_LATE_GROUPS = 10;
     private static final Map<String, Comparator<Row>> ORDERS = Map.of(
             "name", Comparator.comparing(Row::group),
             "state", Comparator.comparing(Row::state),
@@ -38,7 +42,8 @@ record GroupEndpoints(ClusterView view) {
             List<String> topics,
             long records,
             long behindMs,
-            @Nullable Double growth) {}
+            @Nullable Double growth,
+            long offsetsOutsideLog) {}
 
     /** One group with its partitions. */
     record Group(Row summary, List<GroupLag.PartitionLag> partitions) {}
@@ -56,6 +61,19 @@ record GroupEndpoints(ClusterView view) {
                         "-behind",
                         parameters,
                         responses.silent()));
+    }
+
+    /** The groups that are far behind or have offsets outside the log. Those with members come first. */
+    CompletableFuture<List<Row>> late(HttpPermissions permissions) {
+        return view.groups()
+                .thenApply(responses -> all(responses).stream()
+                        .filter(group -> permissions.seesGroup(group.group()))
+                        .map(group -> row(seen(group, permissions::seesTopic)))
+                        .filter(row -> row.behindMs > LATE_MS || row.offsetsOutsideLog > 0)
+                        .sorted(Comparator.comparing((Row row) -> row.members == 0)
+                                .thenComparing(row -> -row.behindMs))
+                        .limit(MAX_LATE_GROUPS)
+                        .toList());
     }
 
     CompletableFuture<Group> group(String name, HttpPermissions permissions) {
@@ -111,6 +129,7 @@ record GroupEndpoints(ClusterView view) {
                         .toList(),
                 group.records(),
                 group.behindMs(),
-                growth.isPresent() ? growth.getAsDouble() : null);
+                growth.isPresent() ? growth.getAsDouble() : null,
+                group.offsetsOutsideLog());
     }
 }

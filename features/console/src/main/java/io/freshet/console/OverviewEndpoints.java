@@ -81,8 +81,12 @@ record OverviewEndpoints(
             boolean isAsked,
             boolean isDrained) {}
 
-    /** {@code /api/status}. */
-    record Status(boolean isHealthy, List<Problem> problems) {}
+    /**
+     * {@code /api/status}.
+     *
+     * @param lateGroups they do not affect {@code isHealthy}, because a slow or stopped consumer is not a fault of the cluster
+     */
+    record Status(boolean isHealthy, List<Problem> problems, List<GroupEndpoints.Row> lateGroups) {}
 
     /** One broker with its traffic; {@code hour} and {@code store} are null if it does not report them. */
     record BrokerPage(Broker summary, TrafficHistory.@Nullable Traffic hour, NodeReports.@Nullable Store store) {}
@@ -94,7 +98,8 @@ record OverviewEndpoints(
     CompletableFuture<Cluster> cluster(Map<String, String> parameters, HttpPermissions permissions) {
         CompletableFuture<Responses<Status>> checked = view.as(
                 parameters,
-                status(permissions).thenApply(known -> new Responses<>(Map.of(about.nodeId, known), Map.of())));
+                status(permissions, CompletableFuture.completedFuture(List.of()))
+                        .thenApply(known -> new Responses<>(Map.of(about.nodeId, known), Map.of())));
         CompletableFuture<Responses<Quorum>> voters =
                 quorum.quorum().thenApply(known -> new Responses<>(Map.of(about.nodeId, known), Map.of()));
         return view.as(parameters, view.status())
@@ -107,13 +112,21 @@ record OverviewEndpoints(
     }
 
     CompletableFuture<Status> status(HttpPermissions permissions) {
+        return status(permissions, new GroupEndpoints(view).late(permissions));
+    }
+
+    private CompletableFuture<Status> status(
+            HttpPermissions permissions, CompletableFuture<List<GroupEndpoints.Row>> lateGroups) {
         return health.problems()
-                .thenApply(all -> new Status(
-                        all.isEmpty(),
-                        all.stream()
-                                .map(problem -> problem.shownTo(permissions::seesTopic))
-                                .distinct()
-                                .toList()));
+                .thenCombine(
+                        lateGroups,
+                        (all, late) -> new Status(
+                                all.isEmpty(),
+                                all.stream()
+                                        .map(problem -> problem.shownTo(permissions::seesTopic))
+                                        .distinct()
+                                        .toList(),
+                                late));
     }
 
     CompletableFuture<BrokerPage> broker(String id) {

@@ -50,7 +50,7 @@ class TopicEndpointsTest {
     }
 
     private void respondWithGroups() {
-        var partition = new GroupLag.PartitionLag("orders", 0, 3, 5, 2, 60_000);
+        var partition = new GroupLag.PartitionLag("orders", 0, 3, 5, 2, 60_000, false);
         requested(NodeRequestHandler.GROUPS)
                 .complete(new NodeReports.Groups(
                         List.of(new GroupLag("billing", "Classic", "Stable", 1, List.of(partition)))));

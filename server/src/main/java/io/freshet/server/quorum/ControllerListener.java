@@ -15,6 +15,7 @@ import io.freshet.broker.controller.ControllersHandler;
 import io.freshet.broker.controller.EnvelopeApi;
 import io.freshet.broker.controller.LeaderForwarder;
 import io.freshet.broker.controller.RaftApis;
+import io.freshet.broker.peers.Recipient;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.protocol.EnabledApis;
 import io.freshet.protocol.KafkaServer;
@@ -30,6 +31,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.EnvelopeRequest;
 import org.apache.kafka.server.common.FinalizedFeatures;
@@ -86,12 +88,18 @@ public final class ControllerListener implements AutoCloseable {
      * @param configs this node's configuration, including the dynamic values known to {@code node}
      */
     public void serve(
-            QuorumNode node, BrokerConfigs configs, LeaderForwarder leader, Permissions permissions, Replica replica) {
+            QuorumNode node,
+            BrokerConfigs configs,
+            LeaderForwarder leader,
+            Permissions permissions,
+            Replica replica,
+            DiskQueries disks) {
         ApiRouter router = new ApiRouter(permissions, AuthorizationChecks::ofController);
         AuthenticationApis.registerAuthentication(router);
         ControlApis.registerForControllers(router, configs, node, permissions);
         new RaftApis(node).register(router);
-        envelopes(node, replica).register(router);
+        envelopes(node, replica, disks).register(router);
+        router.wrap(ApiKeys.ENVELOPE, new Recipient(node.clusterId(), config.nodeId())::guard);
         router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, permissions));
         router.register(
                 ApiKeys.API_VERSIONS,
@@ -104,11 +112,14 @@ public final class ControllerListener implements AutoCloseable {
         gate.open(router);
     }
 
-    private EnvelopeApi envelopes(QuorumNode node, Replica replica) {
+    private EnvelopeApi envelopes(QuorumNode node, Replica replica, DiskQueries disks) {
         HeartbeatConnections commands = new HeartbeatConnections(node);
         ReplicaProtocol.Service slots = new ReplicaProtocol.Service(node.clusterId(), config.nodeId(), replica);
         return new EnvelopeApi((request, data) -> {
             EnvelopeRequest envelope = (EnvelopeRequest) request.body();
+            if (EnvelopeProtocol.BROKER_QUERY.matches(envelope)) {
+                return CompletableFuture.completedFuture(disks.respond(data));
+            }
             if (!EnvelopeProtocol.WAL_REPLICA.matches(envelope)) {
                 return commands.handle(request, data);
             }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeResponse;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
 import org.apache.kafka.common.resource.ResourceType;
@@ -34,7 +37,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the members of a classic, consumer or streams group. Calls block. */
+/** Describes the members of a classic, consumer, share or streams group. Calls block. */
 record GroupMembers(KafkaCalls kafka, Caller caller, String group) {
     /** @param assignment the partitions by topic, or the tasks by subtopology */
     record Member(
@@ -106,6 +109,9 @@ record GroupMembers(KafkaCalls kafka, Caller caller, String group) {
                 .data()
                 .groups()
                 .get(0);
+        if (streams.errorCode() == notFound) {
+            return ofShareGroup();
+        }
         requireSuccess(streams.errorCode(), streams.errorMessage());
         return streams.members().stream()
                 .map(member -> new Member(
@@ -116,6 +122,26 @@ record GroupMembers(KafkaCalls kafka, Caller caller, String group) {
                         member.assignment().activeTasks().stream()
                                 .collect(Collectors.toMap(
                                         tasks -> "subtopology " + tasks.subtopologyId(), tasks -> tasks.partitions()))))
+                .toList();
+    }
+
+    private List<Member> ofShareGroup() {
+        var share = send(
+                        new ShareGroupDescribeRequest.Builder(
+                                new ShareGroupDescribeRequestData().setGroupIds(List.of(group))),
+                        ShareGroupDescribeResponse.class)
+                .data()
+                .groups()
+                .get(0);
+        requireSuccess(share.errorCode(), share.errorMessage());
+        return share.members().stream()
+                .map(member -> new Member(
+                        member.memberId(),
+                        null,
+                        member.clientId(),
+                        member.clientHost(),
+                        member.assignment().topicPartitions().stream()
+                                .collect(Collectors.toMap(topic -> topic.topicName(), topic -> topic.partitions()))))
                 .toList();
     }
 

@@ -51,6 +51,7 @@ record KafkaCalls(FeatureContext context, RequestHandler handler) {
             ApiKeys.OFFSET_COMMIT,
             ApiKeys.DESCRIBE_GROUPS,
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiKeys.SHARE_GROUP_DESCRIBE,
             ApiKeys.STREAMS_GROUP_DESCRIBE);
 
     /** A response in Base64. */

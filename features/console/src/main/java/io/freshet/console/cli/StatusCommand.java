@@ -6,6 +6,7 @@ import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeEndpoint;
 import io.freshet.command.local.AnyBrokerOptions;
 import io.freshet.command.output.CommandOutput;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,6 +45,20 @@ public final class StatusCommand implements Callable<Integer> {
                     problem.path("level").asText().equals("bad") ? "ERROR" : "WARNING",
                     printable(problem.path("what")));
             print.text("  %s.", printable(problem.path("advice")));
+        }
+        for (JsonNode group : status.path("lateGroups")) {
+            String name = printable(group.path("group"));
+            if (group.path("offsetsOutsideLog").asLong() > 0) {
+                print.text(
+                        "NOTE: Group %s has a committed offset outside the log, so it may skip or repeat records. Reset its offsets.",
+                        name);
+            } else {
+                print.text(
+                        "NOTE: Group %s is %d minutes behind, with a lag of %d. Check its consumers.",
+                        name,
+                        Duration.ofMillis(group.path("behindMs").asLong()).toMinutes(),
+                        group.path("records").asLong());
+            }
         }
         print.json(status);
         return isHealthy ? 0 : 1;

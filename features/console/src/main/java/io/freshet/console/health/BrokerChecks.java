@@ -5,6 +5,7 @@ import io.freshet.broker.config.Secrets;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.LowDisks;
 import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
@@ -34,6 +35,7 @@ final class BrokerChecks {
     private final FeatureContext context;
     private final Supplier<List<String>> complaints;
     private final Supplier<List<FailingPartition>> failing;
+    private final LowDisks disks;
     private final int id;
     private final MeterChecks meters;
     private final BusiestTopics busiest;
@@ -54,6 +56,7 @@ final class BrokerChecks {
     BrokerChecks(FeatureContext context, BrokerStatus status) {
         this.context = context;
         this.complaints = status.problems();
+        this.disks = status.disks();
         this.failing = status.failingPartitions();
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
@@ -130,6 +133,7 @@ final class BrokerChecks {
                         "Broker " + id + ": " + complaint,
                         "Check the broker's log and see docs/operations/troubleshooting.md#what-each-failure-does")));
         problems.addAll(requestProblems(id, failing.get()));
+        problems.addAll(ClusterChecks.disks(disks.ofThisNode()));
         Sample last = sample;
         if (last.staysClosed > 0) {
             problems.add(Problem.bad(

@@ -2,6 +2,7 @@
 package io.freshet.console.health;
 
 import io.freshet.broker.feature.BrokerStatus;
+import io.freshet.broker.feature.LowDisks;
 import io.freshet.broker.feature.ReplicaShortfall;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.FreshetVersion;
@@ -169,6 +170,22 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
             }
         }
         return problems;
+    }
+
+    CompletableFuture<List<Problem>> controllerDisks() {
+        return status.disks().ofControllers().thenApply(ClusterChecks::disks);
+    }
+
+    static List<Problem> disks(List<LowDisks.Disk> low) {
+        return low.stream()
+                .map(
+                        disk -> Problem.note(
+                                "disk",
+                                disk.nodeId(),
+                                "Node " + disk.nodeId() + " has only " + (disk.freeBytes() >> 20)
+                                        + " MiB free on the disk of " + disk.directory(),
+                                "Enlarge the disk or free up space, but do not delete the node's files. Writes fail when the disk is full"))
+                .toList();
     }
 
     static Problem noLeader() {

@@ -129,6 +129,7 @@ public final class ClusterHealth implements AutoCloseable {
                 CompletableFuture.completedFuture(cluster.tables()),
                 CompletableFuture.completedFuture(cluster.replicas()),
                 ofController(cluster.quorum()),
+                cluster.controllerDisks(),
                 ofController(cluster.mirror()),
                 ofController(cluster.balance(led)),
                 context.cluster()

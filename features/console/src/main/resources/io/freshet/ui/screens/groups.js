@@ -7,7 +7,8 @@ import { Command, Empty, Facts, Loaded, Page, State, html, to } from "../parts.j
 import { List, Paged } from "../table.js";
 
 /** What becomes of a lag that grows by so many records per second. */
-export function trend({ records, growth }) {
+export function trend({ records, growth, offsetsOutsideLog }) {
+  if (offsetsOutsideLog > 0) return html`<${State} kind="bad">offset outside the log<//>`;
   if (records === 0) return html`<${State} kind="good">up to date<//>`;
   if (growth === null) return html`<span class="quiet">measuring</span>`;
   if (growth > 0.5) return html`<${State} kind="bad">↗ lag growing by ${count(growth)}/s<//>`;
@@ -24,6 +25,7 @@ export const GROUPS = [
     sort: "name",
     cell: (row) => html`<a href=${to("groups", row.group)}>${row.group === "" ? "(empty group ID)" : row.group}</a>`,
   },
+  { name: "Type", cell: (row) => row.type },
   { name: "State", sort: "state", cell: (row) => row.state },
   { name: "Members", sort: "members", isNumber: true, cell: (row) => (row.members < 0 ? "–" : count(row.members)) },
   { name: "Lag", sort: "lag", isNumber: true, cell: (row) => count(row.records) },
@@ -47,7 +49,11 @@ export function Groups() {
 const PARTITIONS = [
   { name: "Topic", cell: (row) => html`<a href=${to("topics", row.topic)}>${row.topic}</a>` },
   { name: "Partition", isNumber: true, cell: (row) => row.partition },
-  { name: "Committed offset", isNumber: true, cell: (row) => count(row.committedOffset) },
+  {
+    name: "Committed offset",
+    isNumber: true,
+    cell: (row) => count(row.committedOffset) + (row.isOutsideLog ? " (outside the log)" : ""),
+  },
   { name: "Log end offset", isNumber: true, cell: (row) => (row.endOffset < 0 ? "unknown" : count(row.endOffset)) },
   { name: "Lag", isNumber: true, cell: (row) => (row.records < 0 ? "unknown" : count(row.records)) },
   { name: "Time lag", isNumber: true, cell: (row) => late(row.behindMs) },
@@ -93,9 +99,11 @@ const RESETS = [
   },
 ];
 
-function resetCommand(group, { target, time, topic }, mode) {
+const isShare = ({ type }) => type.toLowerCase() === "share";
+
+function resetCommand(group, { target, time, topic }, mode, kind = "consumer") {
   const when = time ? new Date(time).toISOString() : "TIME";
-  return `bin/kafka-consumer-groups.sh --bootstrap-server ${server()} --group ${shell(group)} ${topic ? `--topic ${shell(topic)}` : "--all-topics"} --reset-offsets ${target === "time" ? `--to-datetime ${when}` : `--to-${target}`} ${mode}`;
+  return `bin/kafka-${kind}-groups.sh --bootstrap-server ${server()} --group ${shell(group)} ${topic ? `--topic ${shell(topic)}` : "--all-topics"} --reset-offsets ${target === "time" ? `--to-datetime ${when}` : `--to-${target}`} ${mode}`;
 }
 
 const Reset = ({ group, topics }) => html`<${Action}
@@ -141,7 +149,7 @@ const Reset = ({ group, topics }) => html`<${Action}
 export function Group({ name }) {
   const from = useData(`groups/${encodeURIComponent(name)}`, 5);
   return html`<${Page} title=${name}><${Loaded} from=${from}>${({ summary, partitions }) => html`
-    <div class="buttons"><${Reset} group=${name} topics=${summary.topics} /></div>
+    ${!isShare(summary) && html`<div class="buttons"><${Reset} group=${name} topics=${summary.topics} /></div>`}
     <${Facts} facts=${[
       ["State", summary.state, summary.type],
       ["Members", summary.members < 0 ? "–" : count(summary.members)],
@@ -169,10 +177,10 @@ export function Group({ name }) {
         ),
       )}>Download as CSV</button></p>
     ${
-      features.readOnlyReason &&
+      (features.readOnlyReason || isShare(summary)) &&
       html`<h2>Reset offsets</h2>
       <p>Stop the group's consumers first. This command previews the new offsets, and <code>--execute</code> applies them.</p>
-      <${Command} text=${resetCommand(name, { target: "earliest" }, "--dry-run")} />`
+      <${Command} text=${resetCommand(name, { target: "earliest" }, "--dry-run", isShare(summary) ? "share" : "consumer")} />`
     }
   `}<//><//>`;
 }

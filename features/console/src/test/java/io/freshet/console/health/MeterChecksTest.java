@@ -31,7 +31,8 @@ class MeterChecksTest {
         assertThat(alerts())
                 .filteredOn(alert -> !alert.contains(", check: "))
                 .map(alert -> alert.lines().findFirst().orElseThrow())
-                .containsExactly("FreshetUnhealthy", "FreshetCrossZoneTraffic", "FreshetGroupLate");
+                .containsExactly(
+                        "FreshetUnhealthy", "FreshetCrossZoneTraffic", "FreshetGroupOutsideLog", "FreshetGroupLate");
     }
 
     @Test

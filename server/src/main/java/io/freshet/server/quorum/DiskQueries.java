@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.quorum;
+
+import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.Recipient;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.log.PeerRequests;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.EnvelopeResponse;
+
+/**
+ * Both sides of the query for a controller's nearly full disks.
+ *
+ * @param peers empty on a node that is the only voter and has no controller listener
+ */
+public record DiskQueries(QuorumNode node, Supplier<List<Disk>> own, Optional<PeerRequests> peers, Scheduler scheduler)
+        implements LowDisks {
+    private static final String SUBJECT = "disks";
+    private static final long TIMEOUT_MS = 2_000;
+
+    record Report(List<Disk> low) {}
+
+    @Override
+    public List<Disk> ofThisNode() {
+        return own.get();
+    }
+
+    @Override
+    public CompletableFuture<List<Disk>> ofControllers() {
+        return node.voterIds().stream()
+                .filter(id -> node.image().cluster().broker(id) == null)
+                .flatMap(id -> node.voter(id).stream())
+                .flatMap(voter -> peers.stream().map(requests -> query(requests, voter)))
+                .reduce(
+                        CompletableFuture.completedFuture(List.of()),
+                        (all, next) -> all.thenCombine(
+                                next,
+                                (first, second) -> Stream.concat(first.stream(), second.stream())
+                                        .toList()));
+    }
+
+    /** The response of an earlier release is not JSON. Another check reports unreachable voters. */
+    private CompletableFuture<List<Disk>> query(PeerRequests requests, Node voter) {
+        CompletableFuture<List<Disk>> low = requests.send(
+                        voter, new Recipient(node.clusterId(), voter.id()).envelope(PeerRequest.about(SUBJECT)))
+                .thenApply(response -> Peers.read((EnvelopeResponse) response, voter.id(), Report.class).low)
+                .exceptionally(error -> List.of());
+        Scheduler.Cancellable timeout = scheduler.schedule(TIMEOUT_MS, () -> low.complete(List.of()));
+        return low.whenComplete((found, error) -> timeout.cancel());
+    }
+
+    ByteBuffer respond(ByteBuffer query) {
+        if (!SUBJECT.equals(PeerRequest.decode(query, PeerRequest.class).about())) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "A controller does not serve this query; send it to a broker");
+        }
+        return ByteBuffer.wrap(PeerRequest.encode(new Report(own.get())));
+    }
+}
