@@ -66,6 +66,9 @@ public final class FreshetVersion {
     /** The commands that restore one topic from a backup. */
     public static final short TOPIC_RESTORE = PAGED_INDEXES;
 
+    /** Size limits for what undo keeps, postponed log compaction, and the end offsets of undeleted topics. */
+    public static final short BOUNDED_UNDO = PAGED_INDEXES;
+
     /** Express WALs on the disks of voters, and a recorded default WAL. */
     public static final short REPLICATED_WAL = PAGED_INDEXES;
 

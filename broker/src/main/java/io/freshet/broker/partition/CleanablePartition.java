@@ -16,7 +16,7 @@ public interface CleanablePartition extends PartitionQueries {
     /** End of what objects hold: nothing from here on can be cleaned. */
     long committedEndOffset();
 
-    /** The first offset that the {@link WriteRules} protect against log compaction. */
+    /** The first offset that the {@link WriteRules} or undo protect against log compaction. */
     long uncleanableFrom();
 
     /**

@@ -9,8 +9,10 @@ import io.freshet.metadata.undo.DeletedTopic;
 import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.metadata.undo.RetentionLimits;
 import io.freshet.metadata.undo.UndoEntry;
+import io.freshet.metadata.undo.UndoEntry.Lowered;
 import io.freshet.metadata.undo.UndoState;
 import io.freshet.storage.StreamLog;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -165,6 +167,24 @@ final class LogStart {
         return REPARTITION_TOPIC.matcher(partition.id().topic()).matches();
     }
 
+    boolean isCompactionPostponed() {
+        return view().state
+                .compacted(partition.id().topicId())
+                .filter(mark -> mark.limitBytes(partition.id().partition()) > 0)
+                .isPresent();
+    }
+
+    /** The log end offset at the latest undelete; 0 if there was none. */
+    long undeletedEndOffset() {
+        int index = partition.id().partition();
+        return view().state
+                .get(UndoEntry.Lineage.class, partition.id().topicId())
+                .map(UndoEntry.Lineage::endOffsets)
+                .filter(offsets -> index < offsets.size())
+                .map(offsets -> offsets.get(index))
+                .orElse(0L);
+    }
+
     /** Whether the topic is being deleted. */
     boolean isClosing() {
         return view().isClosing;
@@ -176,41 +196,77 @@ final class LogStart {
      * @param isRequested whether a client deletes them, instead of retention
      */
     private CompletableFuture<Boolean> keepBelow(long offset, boolean isRequested) {
-        View now = view();
-        boolean isUndoable = isRequested
-                ? !isRepartitionTopic()
-                : now.state.isLowered(partition.id().topicId())
-                        || undo.defaults().get().isBelow(now.state.defaults());
-        if ((!isUndoable && (now.kept == null || now.kept.last().isReleased()))
+        Optional<Lowered> mark = view().state.lowered(partition.id().topicId());
+        long limitBytes =
+                mark.map(known -> known.limitBytes(partition.id().partition())).orElse(0L);
+        if ((isRequested ? isRepartitionTopic() : limitBytes == 0)
                 || Topic.isInternal(partition.id().topic())) {
             return CompletableFuture.completedFuture(false);
         }
-        RetentionLimits removedBy = isRequested ? RetentionLimits.NONE : UndoAccess.limits(partition.config());
-        return stream.upload(mayDefer(offset) ? 0 : offset)
-                .thenCompose(done -> undo.keep()
-                        .apply(new Keep(
-                                stream.streamId(),
-                                stream.leaderEpoch(),
-                                offset,
-                                sizeBytes(offset(), offset),
-                                !isUndoable,
-                                removedBy)));
+        RetentionLimits limits = UndoAccess.limits(partition.config());
+        if (isRequested) {
+            // Earlier deletions are not kept beyond what retention.bytes would have left of them.
+            boolean isLimited = limitBytes == 0 && limits.isApplied() && limits.bytes() >= 0;
+            return keep(
+                    offset,
+                    RetentionLimits.NONE,
+                    afterOldest(isLimited ? stream.sizeBytes() - limits.bytes() : 0, offset()));
+        }
+        long excessBytes = stream.sizeBytes() > limitBytes ? sizeBytes(0, offset) - limitBytes : 0;
+        return keep(offset, limits, afterOldest(excessBytes, offset));
+    }
+
+    /** The end of the oldest whole segments within both limits; 0 if there are none. */
+    private long afterOldest(long maxBytes, long maxOffset) {
+        long endOffset = 0;
+        long leftBytes = maxBytes;
+        SegmentCursor segments = new SegmentCursor(partition, stream.startOffset());
+        while (leftBytes > 0) {
+            StreamSegment next = segments.next();
+            if (next == null || next.sizeBytes() > leftBytes || next.endOffset() > maxOffset) {
+                break;
+            }
+            leftBytes -= next.sizeBytes();
+            endOffset = next.endOffset();
+        }
+        return endOffset;
+    }
+
+    /** Keeps the records below {@code offset}, after trimming those below {@code trimOffset} unless that is 0. */
+    private CompletableFuture<Boolean> keep(long offset, RetentionLimits removedBy, long trimOffset) {
+        CompletableFuture<?> ready = stream.upload(mayDefer(offset) ? 0 : offset);
+        long addedBytes = sizeBytes(Math.max(offset(), trimOffset), offset) - overcountedBytes(trimOffset);
+        Keep request = new Keep(stream.streamId(), stream.leaderEpoch(), offset, addedBytes, false, removedBy);
+        return (trimOffset == 0 ? ready : ready.thenCompose(done -> stream.trim(trimOffset)))
+                .thenCompose(done -> undo.keep().apply(request));
+    }
+
+    /** The quorum continues to count all of the step in which a trim ends. */
+    private long overcountedBytes(long trimOffset) {
+        KeptRecords kept = view().kept;
+        if (kept == null || trimOffset == 0 || trimOffset >= kept.last().endOffset()) {
+            return 0;
+        }
+        return kept.sizeBytes(trimOffset) - sizeBytes(trimOffset, kept.last().endOffset());
     }
 
     /** A segment that is only partly in the range counts in proportion. */
     private long sizeBytes(long fromOffset, long toOffset) {
         double sizeBytes = 0;
+        long countedOffset = fromOffset; // a concurrent merge can return a segment that overlaps the previous one
+
         SegmentCursor segments = new SegmentCursor(partition, fromOffset);
         for (StreamSegment next = segments.next();
                 next != null && next.startOffset() < toOffset;
                 next = segments.next()) {
-            long offsets = Math.min(toOffset, next.endOffset()) - Math.max(fromOffset, next.startOffset());
+            long offsets = Math.min(toOffset, next.endOffset()) - Math.max(countedOffset, next.startOffset());
+            countedOffset = Math.min(toOffset, next.endOffset());
             sizeBytes += (double) next.sizeBytes() * offsets / (next.endOffset() - next.startOffset());
         }
         long committed = stream.committedEndOffset();
-        if (toOffset > committed) {
+        if (toOffset > Math.max(countedOffset, committed)) {
             sizeBytes += (double) stream.uncommittedBytes()
-                    * (toOffset - Math.max(fromOffset, committed))
+                    * (toOffset - Math.max(countedOffset, committed))
                     / Math.max(1, stream.endOffset() - committed);
         }
         return Math.round(sizeBytes);

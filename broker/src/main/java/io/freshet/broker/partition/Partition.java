@@ -106,6 +106,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                 copy.noteGaps(records);
                 producers.replay(records);
             });
+            producers.undeletedAt(start.undeletedEndOffset());
             epochs.assign(stream.leaderEpoch(), stream.endOffset());
             epochs.trimTo(stream.startOffset());
             appends.updateFirstUnstableOffset();
@@ -288,7 +289,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public long uncleanableFrom() {
-        return context.rules().uncleanableFrom(id.topicPartition());
+        return start.isCompactionPostponed() ? 0 : context.rules().uncleanableFrom(id.topicPartition());
     }
 
     @Override

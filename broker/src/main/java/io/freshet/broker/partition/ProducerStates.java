@@ -53,6 +53,7 @@ final class ProducerStates {
     private final ProducerChanges changes = new ProducerChanges();
     private final TransactionHolds holds;
     private boolean enforcesHolds;
+    private long undeletedEndOffset;
 
     ProducerStates(TopicPartition partition, ProducerStateManagerConfig config, Clock clock) {
         this.clock = clock;
@@ -75,11 +76,35 @@ final class ProducerStates {
         static final Change NONE = new Change(Map.of(), List.of(), false);
     }
 
-    boolean knows(long producerId) {
-        return manager.lastEntry(producerId).isPresent();
+    /** Since the batches below this offset, producers may have written to another topic of this name, or restarted their sequences. */
+    void undeletedAt(long endOffset) {
+        undeletedEndOffset = endOffset;
     }
 
-    /** The first append of {@code batch}, if it is one of its producer's last five batches. */
+    /** Whether the producer's next sequence is known. */
+    boolean knows(long producerId) {
+        ProducerStateEntry known = manager.activeProducers().get(producerId);
+        return known != null && !predatesUndelete(known.lastDataOffset());
+    }
+
+    private boolean predatesUndelete(long offset) {
+        return offset >= 0 && offset < undeletedEndOffset;
+    }
+
+    /** A producer's first batch after an undelete may have any sequence, which Kafka permits only for replication. */
+    private AppendOrigin originForChecks(RecordBatch batch, AppendOrigin origin) {
+        if (undeletedEndOffset == 0 || origin != AppendOrigin.CLIENT) {
+            return origin;
+        }
+        ProducerStateEntry known = manager.activeProducers().get(batch.producerId());
+        return known != null
+                        && predatesUndelete(known.lastDataOffset())
+                        && batch.producerEpoch() >= known.producerEpoch()
+                ? AppendOrigin.REPLICATION
+                : origin;
+    }
+
+    /** The first append of {@code batch}, if it is one of its producer's last five batches. Across an undelete, the timestamp must match too. */
     Optional<BatchMetadata> duplicate(RecordBatch batch) {
         if (!batch.hasProducerId()) {
             return Optional.empty();
@@ -89,7 +114,9 @@ final class ProducerStates {
             return Optional.empty();
         }
         for (BatchMetadata known : entry.get().batchMetadata()) {
-            if (known.firstSeq() == batch.baseSequence() && known.lastSeq() == batch.lastSequence()) {
+            if (known.firstSeq() == batch.baseSequence()
+                    && known.lastSeq() == batch.lastSequence()
+                    && (!predatesUndelete(known.lastOffset()) || known.timestamp() == batch.maxTimestamp())) {
                 return Optional.of(known);
             }
         }
@@ -114,8 +141,8 @@ final class ProducerStates {
             if (producers == null) {
                 producers = new HashMap<>();
             }
-            ProducerAppendInfo info =
-                    producers.computeIfAbsent(batch.producerId(), id -> manager.prepareUpdate(id, origin));
+            ProducerAppendInfo info = producers.computeIfAbsent(
+                    batch.producerId(), id -> manager.prepareUpdate(id, originForChecks(batch, origin)));
             Optional<LogOffsetMetadata> first =
                     batch.isTransactional() ? Optional.of(new LogOffsetMetadata(batch.baseOffset())) : Optional.empty();
             info.append(batch, first, params.transactionVersion()).ifPresent(completed::add);

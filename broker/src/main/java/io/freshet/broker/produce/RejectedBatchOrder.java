@@ -101,9 +101,10 @@ final class RejectedBatchOrder {
     }
 
     private static boolean isKnown(Source source, Partition log) {
-        return log.activeProducers().stream()
-                .anyMatch(known ->
-                        known.producerId() == source.producerId() && known.producerEpoch() == source.producerEpoch());
+        return log.knowsProducer(source.producerId())
+                && log.activeProducers().stream()
+                        .anyMatch(known -> known.producerId() == source.producerId()
+                                && known.producerEpoch() == source.producerEpoch());
     }
 
     /** Removes the batches that their producers have not retried. */

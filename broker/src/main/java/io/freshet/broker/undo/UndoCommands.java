@@ -212,6 +212,14 @@ public final class UndoCommands {
         return metadata.controller()
                 .submit(UndoCommandTypes.RESTORE_RECORDS, new UndoCommandTypes.Restore(topic.id(), limits))
                 .thenApply(restored -> {
+                    if (restored.isEmpty()
+                            && metadata.undo().compacted(topic.id()).isPresent()
+                            && context.topics().configs().apply(name).compact) {
+                        throw new FreshetException(
+                                ErrorKind.MISSING,
+                                "No deleted records of topic " + name
+                                        + " are kept. To undo its recent change to log compaction, set cleanup.policy back with kafka-configs.sh now");
+                    }
                     if (restored.isEmpty()) {
                         throw nothingKept("No deleted records of topic " + name + " are kept");
                     }
@@ -244,6 +252,8 @@ public final class UndoCommands {
         if (live != null
                 && (erasesOnly
                         || !purged.records().isEmpty()
+                        || (!topicIds.isEmpty()
+                                && !metadata.undo().marks(live.id()).isEmpty())
                         || metadata.undo().get(Closing.class, live.id()).isPresent())) {
             check.require(AclOperation.DELETE, name);
             topicIds.add(live.id());

@@ -8,20 +8,23 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.undo.DeletedTopic;
+import io.freshet.objectstore.ObjectStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 
 /** Starts a broker's undo work, commands and metrics. */
 public final class UndoService {
     private static final int MAX_WAITING_COMMANDS = 64;
+    private static final String DIRECTORY_SCHEME = "file://";
 
     private UndoService() {}
 
     public static void start(FeatureContext context, OpenedParts opened) {
         MetadataNode metadata = context.metadata();
-        metadata.addListener(opened.add(
+        UndoWork work = opened.add(
                 "undo",
                 new UndoWork(
                         metadata,
@@ -29,10 +32,19 @@ public final class UndoService {
                         UndoAccess.of(metadata, context.topics().configs()).defaults(),
                         context.config().kafka().getLong(FreshetKeys.STORAGE_ERASURE_DEADLINE_MS),
                         context.services().clock(),
-                        context.services().scheduler())));
+                        context.services().scheduler()));
+        metadata.addListener(work);
+        context.topics().retentionGuards().add(partition -> work.hasReportedDefaults() ? Long.MAX_VALUE : 0);
         ExecutorService thread = Threads.pool("freshet-undo", 1, MAX_WAITING_COMMANDS);
         opened.add("undo commands", () -> Threads.stop(thread, Duration.ofSeconds(10)));
         new UndoCommands(context, thread).register();
+        String location = ObjectStores.address(context.config().storageUri()).location();
+        if (location.startsWith(DIRECTORY_SCHEME)) {
+            DiskGuard guard = new DiskGuard(context, new File(location.substring(DIRECTORY_SCHEME.length())), thread);
+            opened.add(
+                    "undo disk guard",
+                    context.services().scheduler().scheduleRepeatedly(DiskGuard.INTERVAL_MS, guard::tick)::cancel);
+        }
         MeterRegistry meters = context.services().meters();
         Gauge.builder(
                         "freshet.undo.topics",

@@ -11,6 +11,7 @@ import io.freshet.metadata.command.UndoCommandTypes.Uploaded;
 import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.metadata.undo.RetentionLimits;
 import io.freshet.metadata.undo.UndoEntry.Closing;
+import io.freshet.metadata.undo.UndoEntry.Lowered;
 import io.freshet.metadata.undo.UndoState;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a leader does for undo: it uploads the partitions of closing topics and confirms that, trims records that are no longer kept, and
- * reports this broker's default retention. Each step follows from the current metadata, and is repeated until it shows there. Thread-safe.
+ * reports this broker's default retention and the sizes of marked partitions.
+ * Each step follows from the current metadata, and is repeated until it shows there. Thread-safe.
  */
 public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UndoWork.class);
@@ -87,10 +89,17 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
         seen = metadata.undo();
         if (!isClosed
                 && (seen.hasChanged(Closing.class, before)
+                        || seen.hasChanged(Lowered.class, before)
                         || delta.configsDelta() != null
                         || delta.featuresDelta() != null)) {
             scheduler.schedule(0, this::run);
         }
+    }
+
+    /** Until then, topics may lack the marks for a changed default, so retention and log compaction must wait. */
+    boolean hasReportedDefaults() {
+        return FreshetVersion.of(metadata.image()) < FreshetVersion.UNDO
+                || defaults.get().equals(reported);
     }
 
     private void run() {
@@ -117,6 +126,9 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                             partition -> partition.id().topicId(), TreeMap::new, Collectors.toList()))
                     .forEach((topicId, led) -> once(topicId, () -> confirm(topicId, led)));
         }
+        if (undo.hasAny(Lowered.class) && FreshetVersion.of(metadata.image()) >= FreshetVersion.BOUNDED_UNDO) {
+            once("sizes", this::reportSizes);
+        }
         if (undo.hasAny(KeptRecords.class)) {
             boolean isUrgent = Math.abs(clock.wallMs() - undo.purgedAtMs()) < PURGE_MS
                     || clock.nanoTime() - trimmedAllAtNs > maxDeferralNs;
@@ -130,6 +142,13 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
                         .ifPresent(kept -> once(partition.id(), () -> partition.trimReleased(isUrgent)));
             }
         }
+    }
+
+    private CompletableFuture<?> reportSizes() {
+        List<Lowered> reports = HeldSizes.unreported(metadata.undo(), partitions.get());
+        return reports.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : metadata.controller().submit(UndoCommandTypes.REPORT_HELD, reports);
     }
 
     private CompletableFuture<?> confirm(Uuid topicId, List<Partition> led) {

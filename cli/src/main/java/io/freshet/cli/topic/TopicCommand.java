@@ -5,6 +5,7 @@ import io.freshet.broker.undo.UndoCommands;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.broker.undo.UndoReport.RestoredRecords;
 import io.freshet.metadata.undo.RetentionLimits;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,11 +29,12 @@ public final class TopicCommand {
     static final class ListDeleted extends TopicSubcommand {
         @Override
         public void run() {
-            UndoReport report = send(UndoCommands.LIST, Map.of(), UndoReport.class);
+            UndoReport report = kept();
             if (report.topics().isEmpty() && report.records().isEmpty()) {
                 print.text("No deleted topics or records are kept.");
             }
             printReport(report);
+            print.json(report);
         }
     }
 
@@ -41,11 +43,15 @@ public final class TopicCommand {
             description = "Restores the records that DeleteRecords or a lowered retention has removed from a topic.",
             mixinStandardHelpOptions = true)
     static final class RestoreRecords extends TopicSubcommand {
-        @Parameters(paramLabel = "NAME", description = "The topic.")
-        String topic = "";
+        @Parameters(paramLabel = "NAME", arity = "1..*", description = "The topics.")
+        List<String> topics = List.of();
 
         @Override
         public void run() {
+            forEach(topics, this::restore);
+        }
+
+        private RestoredRecords restore(String topic) {
             RestoredRecords restored =
                     send(UndoCommands.RESTORE, Map.of(UndoCommands.TOPIC, topic), RestoredRecords.class);
             restored.partitions()
@@ -60,25 +66,30 @@ public final class TopicCommand {
                         "Records beyond retention.ms=%d or retention.bytes=%d expire again in the next retention check.",
                         limits.ms(), limits.bytes());
             }
-            print.json(restored);
+            return restored;
         }
     }
 
     @Command(
             name = "purge",
             description =
-                    "Permanently deletes the deleted topics of this name, and the deleted records of the existing one, and erases all removed records from the object store. This cannot be undone.",
+                    "Permanently deletes the deleted topics of this name, and the deleted records of the existing one, and erases all removed records from the object store. It also starts a postponed log compaction. This cannot be undone.",
             mixinStandardHelpOptions = true)
     static final class Purge extends TopicSubcommand {
-        @Parameters(paramLabel = "NAME", description = "The topic name, or the ID of one deleted topic.")
-        String topic = "";
+        @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topic names, or IDs of deleted topics.")
+        List<String> topics = List.of();
 
         @Override
         public void run() {
+            forEach(topics, this::purge);
+        }
+
+        private UndoReport purge(String topic) {
             UndoReport purged = send(UndoCommands.PURGE, Map.of(UndoCommands.TOPIC, topic), UndoReport.class);
             printReport(purged);
             print.text(
                     "Purged. The objects are deleted in the background; see freshet_erasure_oldest_age_seconds. Tables and backups keep their own copies.");
+            return purged;
         }
     }
 }

@@ -4,15 +4,25 @@ package io.freshet.cli.topic;
 import static io.freshet.command.output.TextTable.left;
 import static io.freshet.command.output.TextTable.right;
 
+import io.freshet.broker.config.Secrets;
 import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.undo.UndoCommands;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.command.client.BrokerCommands;
 import io.freshet.command.client.ClientConfig;
+import io.freshet.command.client.ClientErrors;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.command.output.TextTable;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -34,6 +44,44 @@ abstract class TopicSubcommand implements Runnable {
 
     <T> T send(String command, Map<String, String> parameters, Class<T> resultType) {
         return new BrokerCommands(client.settings(bootstrap)).run(new PeerRequest(command, parameters), resultType);
+    }
+
+    /** The JSON document for several names. */
+    record Outcomes(List<Object> results, List<Failure> failures) {}
+
+    record Failure(String topic, String message) {}
+
+    /** Runs {@code action} for each name, prints its results as JSON, and fails at the end if it failed for any name. */
+    void forEach(List<String> names, Function<String, Object> action) {
+        if (names.size() == 1) {
+            print.json(action.apply(names.get(0)));
+            return;
+        }
+        kept(); // An unreachable cluster fails once, instead of for each name.
+        List<Object> results = new ArrayList<>();
+        List<Failure> failures = new ArrayList<>();
+        for (String name : new LinkedHashSet<>(names)) {
+            try {
+                results.add(action.apply(name));
+            } catch (RuntimeException e) {
+                String message =
+                        Secrets.redact(String.valueOf(ClientErrors.of(e).getMessage()));
+                print.progress(name + ": " + message);
+                failures.add(new Failure(name, message));
+            }
+        }
+        print.json(new Outcomes(results, failures));
+        if (!failures.isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Failed for " + failures.size() + " of " + (results.size() + failures.size())
+                            + " topics. Fix the causes above, and retry only these: "
+                            + failures.stream().map(Failure::topic).collect(Collectors.joining(" ")));
+        }
+    }
+
+    UndoReport kept() {
+        return send(UndoCommands.LIST, Map.of(), UndoReport.class);
     }
 
     void printReport(UndoReport report) {
@@ -71,7 +119,6 @@ abstract class TopicSubcommand implements Runnable {
                             one.topic(), one.partitions(), one.offsets(), one.sizeBytes(), time(one.keptUntilMs())));
             print.table(table);
         }
-        print.json(report);
     }
 
     static Instant time(long timeMs) {

@@ -35,8 +35,9 @@ final class UndeleteCommand extends TopicSubcommand {
 
     @Parameters(
             paramLabel = "NAME",
-            description = "The topic that was deleted last with this name, or the ID of a deleted topic.")
-    String topic = "";
+            arity = "1..*",
+            description = "Names or IDs of deleted topics. A name selects the topic that was deleted last.")
+    List<String> topics = List.of();
 
     @Option(names = "--as", paramLabel = "OTHER", description = "Restore it under another name.")
     @Nullable
@@ -52,41 +53,56 @@ final class UndeleteCommand extends TopicSubcommand {
         if (as != null && replace) {
             throw new FreshetException(ErrorKind.INVALID, "Use either --as or --replace");
         }
+        if (as != null && topics.size() > 1) {
+            throw new FreshetException(ErrorKind.INVALID, "--as applies to one topic; run the command for each");
+        }
+        List<UndoReport.Deleted> replacing = replace ? kept().topics() : List.of();
+        List<ConsumerGroupDescription> groups = replacing.isEmpty() ? List.of() : describeGroups();
+        forEach(topics, topic -> {
+            replacing.stream()
+                    .filter(deleted ->
+                            deleted.name().equals(topic) || deleted.topicId().equals(topic))
+                    .findFirst()
+                    .ifPresent(deleted -> requireNoConsumers(groups, deleted.name()));
+            return undelete(topic);
+        });
+    }
+
+    private Undeleted undelete(String topic) {
         Map<String, String> parameters =
                 new HashMap<>(Map.of(UndoCommands.TOPIC, topic, UndoCommands.REPLACE, Boolean.toString(replace)));
         if (as != null) {
             parameters.put(UndoCommands.AS, as);
         }
+        Undeleted result = send(UndoCommands.UNDELETE, parameters, Undeleted.class);
+        print.text(
+                "Undeleted topic %s with %d partitions, as of %s.",
+                result.name(), result.from().partitions(), time(result.from().deletedAtMs()));
+        if (result.hasReplaced()) {
+            print.text("The topic that it replaces is listed by freshet topic deleted.");
+        }
+        result.warnings().forEach(warning -> print.text("Warning: %s", warning));
+        return result;
+    }
+
+    private List<ConsumerGroupDescription> describeGroups() {
         try (Admin admin = Admin.create(client.settings(bootstrap))) {
-            if (replace) {
-                send(UndoCommands.LIST, Map.of(), UndoReport.class).topics().stream()
-                        .filter(deleted -> deleted.name().equals(topic)
-                                || deleted.topicId().equals(topic))
-                        .findFirst()
-                        .ifPresent(deleted -> requireNoConsumers(admin, deleted.name()));
-            }
-            Undeleted result = send(UndoCommands.UNDELETE, parameters, Undeleted.class);
-            print.text(
-                    "Undeleted topic %s with %d partitions, as of %s.",
-                    result.name(),
-                    result.from().partitions(),
-                    time(result.from().deletedAtMs()));
-            if (result.hasReplaced()) {
-                print.text("The topic that it replaces is listed by freshet topic deleted.");
-            }
-            result.warnings().forEach(warning -> print.text("Warning: %s", warning));
-            print.json(result);
+            List<String> groupIds =
+                    await(admin.listGroups(ListGroupsOptions.forConsumerGroups())
+                                    .all())
+                            .orElse(List.of())
+                            .stream()
+                            .map(GroupListing::groupId)
+                            .toList();
+            return admin.describeConsumerGroups(groupIds).describedGroups().values().stream()
+                    .flatMap(described -> await(described).stream())
+                    .toList();
         }
     }
 
     /** A running consumer would keep its position in the replaced topic, and commit it over the restored offset. */
-    private static void requireNoConsumers(Admin admin, String name) {
-        List<String> groupIds =
-                await(admin.listGroups(ListGroupsOptions.forConsumerGroups()).all()).orElse(List.of()).stream()
-                        .map(GroupListing::groupId)
-                        .toList();
-        List<String> active = admin.describeConsumerGroups(groupIds).describedGroups().values().stream()
-                .flatMap(described -> await(described).stream())
+    private static void requireNoConsumers(List<ConsumerGroupDescription> groups, String name) {
+        List<String> active = groups.stream()
                 .filter(group -> group.members().stream()
                         .flatMap(member -> member.assignment().topicPartitions().stream())
                         .anyMatch(partition -> partition.topic().equals(name)))

@@ -4,6 +4,7 @@ package io.freshet.metadata.command;
 import io.freshet.metadata.command.CommandType.Done;
 import io.freshet.metadata.undo.RetentionLimits;
 import io.freshet.metadata.undo.UndoCodec;
+import io.freshet.metadata.undo.UndoEntry.Lowered;
 import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.Uuid;
 /** The commands that keep deleted topics and records, and restore them: their numbers and encodings. From {@code freshet.version} 5. */
 public final class UndoCommandTypes {
     private static final Codec<RetentionLimits> LIMITS = Codec.of(UndoCodec::writeLimits, UndoCodec::readLimits);
+    private static final Codec<Long> BYTES = Codec.of(WireWriter::writeLong, WireReader::readLong);
 
     /** The leaders of these partitions of closing topics have uploaded all records. */
     public static final CommandType<List<Uploaded>, Done> CONFIRM_UPLOADED = CommandType.doing(
@@ -109,8 +111,34 @@ public final class UndoCommandTypes {
                             in -> new MoveStart(in.readLong(), in.readInt(), in.readLong(), in.readLong())))
             .repeatable();
 
+    /** Adds the sizes of a leader's partitions to these marks. From {@code freshet.version} 6. */
+    public static final CommandType<List<Lowered>, Done> REPORT_HELD = CommandType.doing(
+                    107,
+                    "reportHeld",
+                    MirrorWait.NONE,
+                    Codec.<List<Lowered>>of(
+                            (out, all) -> out.writeList(
+                                    all,
+                                    (to, one) -> UndoCodec.writeSizes(
+                                            to.writeString(one.subject()).writeLong(one.untilMs()), one.heldBytes())),
+                            in -> in.readList(from ->
+                                    new Lowered(from.readString(), from.readLong(), UndoCodec.readSizes(from)))))
+            .repeatable();
+
+    /** Releases about this many bytes of the oldest kept data, and responds with their actual number. From {@code freshet.version} 6. */
+    public static final CommandType<Long, Long> RELEASE_OLDEST =
+            CommandType.of(108, "releaseOldest", MirrorWait.NONE, BYTES, BYTES);
+
     public static final List<CommandType<?, ?>> ALL = List.of(
-            CONFIRM_UPLOADED, UNDELETE_TOPIC, KEEP_RECORDS, RESTORE_RECORDS, PURGE, REPORT_RETENTION, MOVE_START);
+            CONFIRM_UPLOADED,
+            UNDELETE_TOPIC,
+            KEEP_RECORDS,
+            RESTORE_RECORDS,
+            PURGE,
+            REPORT_RETENTION,
+            MOVE_START,
+            REPORT_HELD,
+            RELEASE_OLDEST);
 
     private UndoCommandTypes() {}
 
@@ -129,7 +157,7 @@ public final class UndoCommandTypes {
     /**
      * Moves a partition's log start offset to {@code endOffset} without a trim.
      *
-     * @param isExpiry whether ordinary retention removes the records, which are then kept only as long as earlier ones
+     * @param isExpiry whether ordinary retention removes the records, which are then kept only as long as earlier ones; only 0.4.0 sets it
      * @param removedBy {@link RetentionLimits#NONE} for DeleteRecords
      */
     public record Keep(

@@ -79,7 +79,7 @@ public final class ActiveController implements ClusterController {
         UndeleteCommands undeletes = new UndeleteCommands(inputs, topics);
         this.undo = new UndoMaintenance(queue, inputs, undeletes);
         addTopics(topics, configs);
-        addUndo(undeletes, new KeptRecordCommands(inputs));
+        addUndo(undeletes, new KeptRecordCommands(inputs), new UndoMarks(inputs), new EarlyRelease(inputs));
         addPermissions(inputs);
         table.decide(QuotaCommandTypes.ALTER_CLIENT_QUOTAS, QuotaCommands::alter);
         addNodes(inputs, isVoter);
@@ -130,14 +130,16 @@ public final class ActiveController implements ClusterController {
         return table.knows(type);
     }
 
-    private void addUndo(UndeleteCommands topics, KeptRecordCommands records) {
+    private void addUndo(UndeleteCommands topics, KeptRecordCommands records, UndoMarks marks, EarlyRelease release) {
         table.settle(UndoCommandTypes.CONFIRM_UPLOADED, undo::confirm)
                 .settle(UndoCommandTypes.UNDELETE_TOPIC, topics::undelete)
                 .settle(UndoCommandTypes.PURGE, topics::purge)
                 .settle(UndoCommandTypes.MOVE_START, KeptRecordCommands::moveStart)
                 .decide(UndoCommandTypes.KEEP_RECORDS, records::keep)
                 .decide(UndoCommandTypes.RESTORE_RECORDS, records::restore)
-                .settle(UndoCommandTypes.REPORT_RETENTION, records::reportDefaults);
+                .settle(UndoCommandTypes.REPORT_RETENTION, marks::reportDefaults)
+                .settle(UndoCommandTypes.REPORT_HELD, UndoMarks::reportHeld)
+                .decide(UndoCommandTypes.RELEASE_OLDEST, release::releaseOldest);
     }
 
     private void addTopics(TopicCommands topics, ConfigCommands configs) {

@@ -40,7 +40,7 @@ public record CommandInputs(
         return state.undo().retentionMs(state.image(), staticConfig);
     }
 
-    /** The records that keep what retention removes from now on, for a topic ID or {@link UndoEntry#CLUSTER}. */
+    /** The records that set the mark with this {@link UndoEntry.Lowered#subject}, unless undo is off. */
     List<ApiMessageAndVersion> keepExpiring(Speculation state, Object subject) {
         long retentionMs = undoRetentionMs(state);
         return retentionMs == 0

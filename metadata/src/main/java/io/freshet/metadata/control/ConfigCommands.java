@@ -64,7 +64,7 @@ final class ConfigCommands {
             return Decision.of(List.of(), altered.responses());
         }
         List<ApiMessageAndVersion> records = new ArrayList<>(altered.records());
-        records.addAll(new KeptRecordCommands(inputs).markLowered(state, altered.records()));
+        records.addAll(new UndoMarks(inputs).markChanged(state, altered.records()));
         for (ApiMessageAndVersion entry : altered.records()) {
             if (entry.message() instanceof ConfigRecord change
                     && change.resourceType() == ConfigResource.Type.TOPIC.id()

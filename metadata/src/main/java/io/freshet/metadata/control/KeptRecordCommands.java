@@ -14,18 +14,12 @@ import io.freshet.metadata.state.ManifestView.StreamBounds;
 import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.metadata.undo.RetentionLimits;
 import io.freshet.metadata.undo.UndoCodec;
-import io.freshet.metadata.undo.UndoEntry;
-import io.freshet.metadata.undo.UndoEntry.Defaults;
 import io.freshet.metadata.undo.UndoEntry.Lowered;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -33,7 +27,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /** Keeps the records that DeleteRecords or a lowered retention removes, and restores them. Metadata thread. */
 final class KeptRecordCommands {
     /** Bounds the steps of a stream. Records are kept up to this fraction of the time longer. */
-    private static final int STEPS_PER_RETENTION = 16;
+    static final int STEPS_PER_RETENTION = 16;
 
     private final CommandInputs inputs;
 
@@ -43,19 +37,25 @@ final class KeptRecordCommands {
 
     Decision<Boolean> keep(Speculation state, Keep request) {
         StreamBounds stream = StreamCommands.requireLeader(state, request.streamId(), request.leaderEpoch());
-        KeptRecords kept =
-                state.undo().get(KeptRecords.class, request.streamId()).orElse(null);
+        KeptRecords kept = state.undo()
+                .get(KeptRecords.class, request.streamId())
+                .flatMap(known -> known.at(0, stream.startOffset()))
+                .orElse(null);
         long retentionMs = inputs.undoRetentionMs(state);
         long stepMs = Math.max(1, retentionMs / STEPS_PER_RETENTION);
         long keptUntilMs = kept == null ? 0 : kept.last().untilMs();
-        long untilMs = request.isExpiry() || retentionMs == 0
+        long untilMs = request.isExpiry()
                 ? keptUntilMs
-                : ((inputs.clock().wallMs() + retentionMs) / stepMs + 1) * stepMs;
+                : state.undo()
+                        .lowered(stream.topicId())
+                        .filter(mark -> request.removedBy().isApplied())
+                        .map(Lowered::untilMs)
+                        .orElse(((inputs.clock().wallMs() + retentionMs) / stepMs + 1) * stepMs);
         if (request.endOffset()
                 <= (kept == null ? stream.startOffset() : kept.last().endOffset())) {
             return Decision.of(List.of(), true);
         }
-        if (untilMs == 0) {
+        if (untilMs == 0 || retentionMs == 0) {
             return Decision.of(List.of(), false);
         }
         if (request.endOffset() > stream.endOffset() && FreshetVersion.of(state.image()) < FreshetVersion.ERASURE) {
@@ -86,9 +86,7 @@ final class KeptRecordCommands {
         } else if (request.offset()
                 > Math.max(stream.startOffset(), kept == null ? 0 : kept.last().endOffset())) {
             KeptRecords.Step step = new KeptRecords.Step(request.offset(), 0, 0);
-            next = kept == null || kept.last().isReleased()
-                    ? new KeptRecords(request.streamId(), List.of(step), RetentionLimits.NONE)
-                    : kept.plus(step, kept.removedBy());
+            next = new KeptRecords(request.streamId(), List.of(step), RetentionLimits.NONE);
         }
         return Decision.of(next == null ? List.of() : List.of(UndoCodec.put(next)), true);
     }
@@ -133,12 +131,12 @@ final class KeptRecordCommands {
         }
     }
 
-    /** Adds the records that give the kept records of a topic up for trimming, and accept its lowered retention as intended. */
+    /** Adds the records that release the kept records of a topic, and accept its configuration as intended. */
     static void release(List<ApiMessageAndVersion> records, Speculation state, TopicImage topic) {
         for (int partition : topic.partitions().keySet()) {
             kept(state, topic, partition).ifPresent(kept -> records.add(advance(state, kept, Long.MAX_VALUE)));
         }
-        state.undo().get(Lowered.class, topic.id()).map(UndoCodec::remove).ifPresent(records::add);
+        state.undo().marks(topic.id()).forEach(mark -> records.add(UndoCodec.remove(mark)));
     }
 
     /** Adds the records that remove the entries of a topic whose streams are removed. */
@@ -164,44 +162,5 @@ final class KeptRecordCommands {
                 .get(
                         KeptRecords.class,
                         state.manifests().streamId(topic.id(), partition).orElse(-1));
-    }
-
-    Decision<Boolean> reportDefaults(Speculation state, RetentionLimits limits) {
-        Optional<Defaults> before = state.undo().get(Defaults.class, UndoEntry.CLUSTER);
-        List<ApiMessageAndVersion> records = new ArrayList<>();
-        if (!before.equals(Optional.of(new Defaults(limits)))) {
-            records.add(UndoCodec.put(new Defaults(limits)));
-        }
-        if (before.isPresent() && limits.isBelow(before.get().limits())) {
-            records.addAll(inputs.keepExpiring(state, UndoEntry.CLUSTER));
-        }
-        return Decision.of(records, true);
-    }
-
-    /** The records that mark the topics whose retention {@code changes} lowers. */
-    List<ApiMessageAndVersion> markLowered(Speculation state, List<ApiMessageAndVersion> changes) {
-        Map<String, Map<String, String>> changed = new TreeMap<>();
-        for (ApiMessageAndVersion entry : changes) {
-            if (entry.message() instanceof ConfigRecord change
-                    && change.resourceType() == ConfigResource.Type.TOPIC.id()) {
-                changed.computeIfAbsent(change.resourceName(), name -> new HashMap<>(configs(state, name)))
-                        .put(change.name(), change.value());
-            }
-        }
-        List<ApiMessageAndVersion> records = new ArrayList<>();
-        RetentionLimits defaults = state.undo().defaults();
-        changed.forEach((name, configs) -> {
-            TopicImage topic = state.image().topics().getTopic(name);
-            if (topic != null
-                    && inputs.undoRetentionMs(state) > 0
-                    && defaults.with(configs).isBelow(defaults.with(configs(state, name)))) {
-                records.addAll(inputs.keepExpiring(state, topic.id()));
-            }
-        });
-        return records;
-    }
-
-    private static Map<String, String> configs(Speculation state, String topic) {
-        return state.image().configs().configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
 }

@@ -15,10 +15,12 @@ import io.freshet.metadata.undo.UndoCodec;
 import io.freshet.metadata.undo.UndoEntry;
 import io.freshet.metadata.undo.UndoEntry.Closing;
 import io.freshet.metadata.undo.UndoEntry.Lineage;
+import io.freshet.metadata.undo.UndoEntry.Lowered;
 import io.freshet.metadata.undo.UndoState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
@@ -152,14 +154,25 @@ final class UndeleteCommands {
         records.add(UndoCodec.remove(deleted));
         Lineage before = state.undo()
                 .get(Lineage.class, deleted.topicId())
-                .orElse(new Lineage(deleted.topicId(), deleted.name(), List.of()));
+                .orElse(new Lineage(deleted.topicId(), deleted.name(), List.of(), List.of()));
         List<Uuid> formerIds = new ArrayList<>(before.formerIds());
         formerIds.add(deleted.topicId());
         if (formerIds.size() > MAX_FORMER_IDS) {
             formerIds.remove(1);
         }
         records.add(UndoCodec.remove(before));
-        records.add(UndoCodec.put(new Lineage(topicId, before.originalName(), formerIds)));
+        List<Long> endOffsets = FreshetVersion.of(state.image()) < FreshetVersion.BOUNDED_UNDO
+                ? List.of()
+                : streamIds.stream()
+                        .map(id -> Objects.requireNonNull(state.manifests().bounds(id))
+                                .endOffset())
+                        .toList();
+        records.add(UndoCodec.put(new Lineage(topicId, before.originalName(), formerIds, endOffsets)));
+        state.undo()
+                .compacted(deleted.topicId())
+                .map(mark -> new Lowered(Lowered.compactionOf(topicId), mark.untilMs(), mark.heldBytes()))
+                .map(UndoCodec::put)
+                .ifPresent(records::add);
         // Records that have expired meanwhile must not be lost in the first retention check.
         records.addAll(inputs.keepExpiring(state, topicId));
     }

@@ -162,6 +162,7 @@ public final class UndoMaintenance {
     private List<ApiMessageAndVersion> expire(Speculation state) {
         UndoState undo = state.undo();
         long nowMs = inputs.clock().wallMs();
+        boolean isOff = undo.hasAny(Lowered.class) && inputs.undoRetentionMs(state) == 0;
         long excess = undo.all(DeletedTopic.class).count() - MAX_DELETED_TOPICS;
         Stream<UndoEntry> due = Stream.<Stream<? extends UndoEntry>>of(
                         undo.all(DeletedTopic.class).filter(topic -> topic.untilMs() <= nowMs),
@@ -170,7 +171,7 @@ public final class UndoMaintenance {
                                         .sorted(Comparator.comparingLong(DeletedTopic::deletedAtMs))
                                         .limit(excess)
                                 : Stream.empty(),
-                        undo.all(Lowered.class).filter(lowered -> lowered.untilMs() <= nowMs),
+                        undo.all(Lowered.class).filter(lowered -> isOff || lowered.untilMs() <= nowMs),
                         undo.all(Lineage.class)
                                 .filter(lineage -> state.image().topics().getTopic(lineage.topicId()) == null
                                         && undo.get(DeletedTopic.class, lineage.topicId())
@@ -181,12 +182,14 @@ public final class UndoMaintenance {
                         && !kept.at(nowMs, KeptRecordCommands.startOffset(state, kept))
                                 .equals(Optional.of(kept)))
                 .map(kept -> KeptRecordCommands.advance(state, kept, nowMs));
-        return Stream.concat(due.flatMap(entry -> removal(state, entry)), advanced)
+        return Stream.concat(
+                        due.flatMap(entry -> removal(state, entry)),
+                        Stream.concat(advanced, UndoMarks.splitClusterMark(state)))
                 .limit(MAX_CHANGES_PER_CHECK)
                 .toList();
     }
 
-    private static Stream<ApiMessageAndVersion> removal(Speculation state, UndoEntry entry) {
+    static Stream<ApiMessageAndVersion> removal(Speculation state, UndoEntry entry) {
         List<ApiMessageAndVersion> records = new ArrayList<>();
         if (entry instanceof DeletedTopic topic) {
             KeptRecordCommands.forget(records, state, topic.topicId(), topic.partitions());

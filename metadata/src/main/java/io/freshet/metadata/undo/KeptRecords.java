@@ -38,12 +38,14 @@ public record KeptRecords(long streamId, List<Step> steps, RetentionLimits remov
                 .orElse(0);
     }
 
-    /** The size of the records that a stream with this start offset still has. */
+    /** The size of the records that a stream with this start offset still has. A negative step corrects a partly trimmed one. */
     public long sizeBytes(long streamStartOffset) {
-        return steps.stream()
-                .filter(step -> step.endOffset > streamStartOffset)
-                .mapToLong(Step::sizeBytes)
-                .sum();
+        return Math.max(
+                0,
+                steps.stream()
+                        .filter(step -> step.endOffset > streamStartOffset)
+                        .mapToLong(Step::sizeBytes)
+                        .sum());
     }
 
     /** Adds a step, or extends the last one if that is kept long enough. */

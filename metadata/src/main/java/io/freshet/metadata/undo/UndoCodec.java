@@ -12,6 +12,7 @@ import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -74,6 +75,9 @@ public final class UndoCodec {
             out.writeUuid(lineage.topicId())
                     .writeString(lineage.originalName())
                     .writeList(lineage.formerIds(), WireWriter::writeUuid);
+            if (!lineage.endOffsets().isEmpty()) {
+                out.writeList(lineage.endOffsets(), WireWriter::writeLong);
+            }
         } else if (entry instanceof KeptRecords kept) {
             out.writeLong(kept.streamId())
                     .writeList(
@@ -84,6 +88,9 @@ public final class UndoCodec {
             writeLimits(out, kept.removedBy());
         } else if (entry instanceof Lowered lowered) {
             out.writeString(lowered.subject()).writeLong(lowered.untilMs());
+            if (!lowered.heldBytes().isEmpty()) {
+                writeSizes(out, lowered.heldBytes());
+            }
         } else if (entry instanceof UndoEntry.Purged purged) {
             out.writeLong(purged.atMs()).writeInt(0); // the number of tagged fields
         } else if (entry instanceof Defaults defaults) {
@@ -111,18 +118,32 @@ public final class UndoCodec {
                         in.readLong(),
                         in.readList(WireReader::readInt),
                         in.readMap(WireReader::readString, WireReader::readString));
-            case "lineage" -> new Lineage(in.readUuid(), in.readString(), in.readList(WireReader::readUuid));
+            case "lineage" ->
+                new Lineage(
+                        in.readUuid(),
+                        in.readString(),
+                        in.readList(WireReader::readUuid),
+                        in.remaining() == 0 ? List.of() : in.readList(WireReader::readLong));
             case "records" ->
                 new KeptRecords(
                         in.readLong(),
                         in.readList(from -> new KeptRecords.Step(from.readLong(), from.readLong(), from.readLong())),
                         readLimits(in));
-            case "lowered" -> new Lowered(in.readString(), in.readLong());
+            case "lowered" ->
+                new Lowered(in.readString(), in.readLong(), in.remaining() == 0 ? Map.of() : readSizes(in));
             case "defaults" -> new Defaults(readLimits(in));
             case "purged" -> new UndoEntry.Purged(in.readLong());
             case "initial" -> new InitialRetention(in.readLong());
             default -> throw in.damaged("has the unknown kind " + kind);
         };
+    }
+
+    public static void writeSizes(WireWriter out, Map<Integer, Long> sizes) {
+        out.writeMap(new TreeMap<>(sizes), WireWriter::writeInt, WireWriter::writeLong);
+    }
+
+    public static Map<Integer, Long> readSizes(WireReader in) {
+        return in.readMap(WireReader::readInt, WireReader::readLong);
     }
 
     public static void writeLimits(WireWriter out, RetentionLimits limits) {

@@ -8,6 +8,8 @@ import io.freshet.metadata.undo.UndoEntry.InitialRetention;
 import io.freshet.metadata.undo.UndoEntry.Lineage;
 import io.freshet.metadata.undo.UndoEntry.Lowered;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -100,11 +102,22 @@ public final class UndoState {
         return get(Defaults.class, UndoEntry.CLUSTER).map(Defaults::limits).orElse(KAFKA_DEFAULTS);
     }
 
-    /** Whether the retention of the topic was lowered recently. */
-    public boolean isLowered(Uuid topicId) {
-        return get(Lowered.class, topicId)
-                .or(() -> get(Lowered.class, UndoEntry.CLUSTER))
-                .isPresent();
+    /** The mark of a topic whose retention was lowered recently. */
+    public Optional<Lowered> lowered(Uuid topicId) {
+        return Stream.of(topicId, UndoEntry.CLUSTER)
+                .flatMap(subject -> get(Lowered.class, subject).stream())
+                .max(Comparator.comparingLong(Lowered::untilMs));
+    }
+
+    /** The mark of a topic whose log compaction was enabled recently. */
+    public Optional<Lowered> compacted(Uuid topicId) {
+        return get(Lowered.class, Lowered.compactionOf(topicId));
+    }
+
+    /** The topic's own marks. */
+    public List<Lowered> marks(Uuid topicId) {
+        return Stream.concat(get(Lowered.class, topicId).stream(), compacted(topicId).stream())
+                .toList();
     }
 
     /** How long a deletion can be undone, in a cluster with this image and a controller with this static configuration. */

@@ -21,6 +21,8 @@ import io.freshet.metadata.state.ManifestStore;
 import io.freshet.metadata.undo.DeletedTopic;
 import io.freshet.metadata.undo.KeptRecords;
 import io.freshet.metadata.undo.RetentionLimits;
+import io.freshet.metadata.undo.UndoCodec;
+import io.freshet.metadata.undo.UndoEntry.Lowered;
 import io.freshet.metadata.undo.UndoState;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -166,7 +168,8 @@ class UndoMaintenanceTest {
     }
 
     @Test
-    void turningUndoOffLeavesEarlierRecordsKept() {
+    void turningUndoOffLeavesEarlierRecordsKeptAndAddsNone() {
+        write(UndoCodec.put(new Lowered(TOPIC.toString(), KEPT.toMillis())).message());
         keep(3, false);
         write(new ConfigRecord()
                 .setResourceType(ConfigResource.Type.BROKER.id())
@@ -174,7 +177,10 @@ class UndoMaintenanceTest {
                 .setName(UndoState.RETENTION_MS_CONFIG)
                 .setValue("0"));
 
-        assertThat(keep(6, false)).isTrue();
+        pass(Duration.ofSeconds(1));
+        assertThat(state.undo().lowered(TOPIC)).isEmpty();
+        assertThat(releasedOffset()).isZero();
+        assertThat(keep(6, false)).isFalse();
         pass(KEPT.plusHours(1));
         assertThat(keep(7, false)).isFalse();
     }
@@ -211,19 +217,69 @@ class UndoMaintenanceTest {
     void aLowerDefaultRetentionMarksAllTopicsForAWhile() {
         run(controller.submit(UndoCommandTypes.REPORT_RETENTION, new RetentionLimits(1_000, -1, true)));
         run(controller.submit(UndoCommandTypes.REPORT_RETENTION, new RetentionLimits(2_000, -1, true)));
-        assertThat(state.undo().isLowered(TOPIC)).isFalse();
+        assertThat(state.undo().lowered(TOPIC)).isEmpty();
 
         run(controller.submit(UndoCommandTypes.REPORT_RETENTION, new RetentionLimits(2_000, 1 << 30, true)));
 
-        assertThat(state.undo().isLowered(TOPIC)).isTrue();
+        assertThat(state.undo().lowered(TOPIC)).isPresent();
         pass(KEPT);
-        assertThat(state.undo().isLowered(TOPIC)).isFalse();
+        assertThat(state.undo().lowered(TOPIC)).isEmpty();
+    }
+
+    @Test
+    void aDefaultThatTheTopicOverridesMarksNothing() {
+        write(new ConfigRecord()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName("orders")
+                .setName("retention.ms")
+                .setValue("5000"));
+        run(controller.submit(UndoCommandTypes.REPORT_RETENTION, new RetentionLimits(2_000, -1, true)));
+        run(controller.submit(UndoCommandTypes.REPORT_RETENTION, new RetentionLimits(1_000, -1, true)));
+        assertThat(state.undo().hasAny(Lowered.class)).isFalse();
+    }
+
+    @Test
+    void theMarkOfAClusterIsLimitedAndPurgedByTopic() {
+        write(FreshetVersion.record(FreshetVersion.BOUNDED_UNDO).message());
+        write(UndoCodec.put(new Lowered(Lowered.CLUSTER, 9_000)).message());
+        pass(Duration.ofSeconds(1));
+        for (long[] report : new long[][] {{8_000, 1}, {9_000, 100}, {9_000, 200}}) {
+            run(controller.submit(
+                    UndoCommandTypes.REPORT_HELD,
+                    List.of(new Lowered(TOPIC.toString(), report[0], Map.of(0, report[1])))));
+        }
+        assertThat(state.undo().lowered(TOPIC)).contains(new Lowered(TOPIC.toString(), 9_000, Map.of(0, 100L)));
+
+        run(controller.submit(UndoCommandTypes.PURGE, List.of(TOPIC)));
+        assertThat(state.undo().lowered(TOPIC)).isEmpty();
+    }
+
+    @Test
+    void anEarlyReleaseTakesTheOldestDataAndStartsNoErasure() {
+        write(FreshetVersion.record(FreshetVersion.BOUNDED_UNDO).message());
+        keep(3, false);
+        pass(Duration.ofHours(2));
+        keep(6, false);
+        assertThat(run(controller.submit(UndoCommandTypes.RELEASE_OLDEST, 1L))).isEqualTo(10);
+        assertThat(releasedOffset()).isEqualTo(3);
+
+        run(controller.deleteTopics(List.of(TOPIC)));
+        confirm(0, 3);
+        confirm(1, 3);
+        assertThat(run(controller.submit(UndoCommandTypes.RELEASE_OLDEST, 1L))).isEqualTo(200);
+        pass(Duration.ofSeconds(1));
+        assertThat(state.manifests().retiredObjects(10)).hasSize(2);
+        assertThat(state.undo().purgedAtMs()).isZero();
     }
 
     @Test
     void anUpgradedClusterKeepsNothingByDefault() {
         assertThat(state.undo().retentionMs(state.image(), Map.of(UndoState.INITIAL_RETENTION_MS, 5L)))
                 .isZero();
+    }
+
+    private long releasedOffset() {
+        return state.undo().get(KeptRecords.class, 1L).orElseThrow().releasedOffset();
     }
 
     private DeletedTopic deleted() {

@@ -114,6 +114,8 @@ class CommandCodecTest {
                         "104 purge",
                         "105 reportRetention",
                         "106 moveStart",
+                        "107 reportHeld",
+                        "108 releaseOldest",
                         "110 beginTopicRestore",
                         "111 appendRestoredObject",
                         "112 finishTopicRestore");

@@ -45,10 +45,8 @@ import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.command.TokenCommandTypes;
 import io.freshet.metadata.command.TopicCommandTypes;
 import io.freshet.metadata.command.TopicRestoreCommandTypes;
-import io.freshet.metadata.command.UndoCommandTypes;
 import io.freshet.metadata.command.UserCommandTypes;
 import io.freshet.metadata.command.WalCommandTypes;
-import io.freshet.metadata.undo.RetentionLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -102,6 +100,7 @@ final class CommandSamples extends DrawnValues {
         samples.addAll(members());
         samples.addAll(balance());
         samples.addAll(acls());
+        samples.addAll(new UndoSamples(random).all());
         return samples;
     }
 
@@ -236,37 +235,6 @@ final class CommandSamples extends DrawnValues {
                         list(() -> new CatalogCommandTypes.EntryChange(text(), null, text())),
                         random.nextBoolean()),
                 new Sample<>(
-                        UndoCommandTypes.CONFIRM_UPLOADED,
-                        list(() -> new UndoCommandTypes.Uploaded(
-                                uuid(), random.nextInt(), random.nextInt(), random.nextBoolean())),
-                        Done.DONE),
-                new Sample<>(
-                        UndoCommandTypes.UNDELETE_TOPIC,
-                        new UndoCommandTypes.Undelete(uuid(), text(), uuid()),
-                        Done.DONE),
-                new Sample<>(
-                        UndoCommandTypes.KEEP_RECORDS,
-                        new UndoCommandTypes.Keep(
-                                random.nextLong(),
-                                random.nextInt(),
-                                random.nextLong(),
-                                random.nextLong(),
-                                random.nextBoolean(),
-                                limits()),
-                        random.nextBoolean()),
-                new Sample<>(
-                        UndoCommandTypes.RESTORE_RECORDS,
-                        new UndoCommandTypes.Restore(uuid(), limits()),
-                        list(() ->
-                                new UndoCommandTypes.Restored(random.nextInt(), random.nextLong(), random.nextLong()))),
-                new Sample<>(
-                        UndoCommandTypes.MOVE_START,
-                        new UndoCommandTypes.MoveStart(
-                                random.nextLong(), random.nextInt(), random.nextLong(), random.nextLong()),
-                        Done.DONE),
-                new Sample<>(UndoCommandTypes.PURGE, list(this::uuid), Done.DONE),
-                new Sample<>(UndoCommandTypes.REPORT_RETENTION, limits(), Done.DONE),
-                new Sample<>(
                         RegistryCommandTypes.APPLY_REGISTRY_COMMITS,
                         list(() -> new RegistryCommit(
                                 random.nextLong(),
@@ -299,10 +267,6 @@ final class CommandSamples extends DrawnValues {
                                 new UserScramCredentialRecord().setName(text()).setIterations(random.nextInt())),
                         list(this::text)),
                 new Sample<>(WalCommandTypes.IMPORT_WAL, new WalCommandTypes.Import(process(), seal()), Done.DONE));
-    }
-
-    private RetentionLimits limits() {
-        return new RetentionLimits(random.nextLong(), random.nextLong(), random.nextBoolean());
     }
 
     private List<Sample<?, ?>> members() {

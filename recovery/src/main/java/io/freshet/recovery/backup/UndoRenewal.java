@@ -34,6 +34,9 @@ record UndoRenewal(List<ApiMessageAndVersion> records, List<String> notes) {
         long untilMs = nowMs + retentionMs;
         Stream<UndoEntry> renewed = Stream.<Stream<? extends UndoEntry>>of(
                         Stream.of(new UndoEntry.Lowered(UndoEntry.CLUSTER, untilMs)),
+                        undo.all(UndoEntry.Lowered.class)
+                                .filter(UndoEntry.Lowered::isOfCompaction)
+                                .map(mark -> new UndoEntry.Lowered(mark.subject(), untilMs, mark.heldBytes())),
                         undo.all(DeletedTopic.class).map(topic -> topic.keptUntil(untilMs)),
                         undo.all(KeptRecords.class).map(kept -> kept.keptUntil(untilMs)))
                 .flatMap(entries -> entries);

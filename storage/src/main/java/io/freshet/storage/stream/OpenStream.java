@@ -25,6 +25,8 @@ import java.util.function.Consumer;
  * owner appends under its own lock, everything else may be called from any thread.
  */
 final class OpenStream implements StreamLog {
+    private static final int MAX_COMMITS_IN_FLIGHT = 64;
+
     private static final int MAX_TRIM_TRIES = 4;
     private static final int SHORT_PAGE_SEGMENTS = 32;
 
@@ -100,7 +102,23 @@ final class OpenStream implements StreamLog {
 
     @Override
     public long sizeBytes() {
-        return uncommittedBytes() + manifestSummary().sizeBytes();
+        long committedOffset;
+        long tailBytes;
+        do {
+            committedOffset = tail.committedEndOffset();
+            tailBytes = uncommittedBytes();
+        } while (committedOffset != tail.committedEndOffset());
+        ManifestSummary manifest = manifestSummary();
+        long sizeBytes = tailBytes + manifest.sizeBytes();
+        // A commit reaches the manifest before the tail, and its records must not count twice.
+        if (tailBytes > 0 && manifest.endOffset() > committedOffset) {
+            for (StreamSegment segment : segments(committedOffset, MAX_COMMITS_IN_FLIGHT)) {
+                if (segment.startOffset() >= committedOffset && segment.endOffset() <= manifest.endOffset()) {
+                    sizeBytes -= segment.sizeBytes();
+                }
+            }
+        }
+        return sizeBytes;
     }
 
     @Override

@@ -70,7 +70,7 @@ final class UndoClients {
             long offset = random.chance(0.3)
                     ? endOffset
                     : random.between(Math.min(log.logStartOffset(), endOffset), endOffset);
-            if (isRequested || (isLowered(leader) && !stream.wasPurged)) {
+            if (isRequested || (isLowered(leader) && !stream.wasPurged && offset <= stream.markedEndOffset)) {
                 stream.deletionRequested(offset, isRequested ? world.time.nowMs() : stream.createdMs);
             } else {
                 stream.expiryRequested(offset);

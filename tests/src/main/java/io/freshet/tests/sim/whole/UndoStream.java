@@ -29,6 +29,9 @@ final class UndoStream {
     /** A purge accepts a lowered retention, so what that removes afterward need not be kept. */
     boolean wasPurged;
 
+    /** The committed end offset at the topic's first mark. The expiry of later records may displace the kept ones. */
+    long markedEndOffset = -1;
+
     private final WholeCluster cluster;
     private final World world;
     private final long retentionMs;
@@ -116,6 +119,9 @@ final class UndoStream {
             deletionRequestedMs = -1;
         }
         isKept = live.isEmpty();
+        if (markedEndOffset < 0 && cluster.undo().lowered(topicId).isPresent()) {
+            markedEndOffset = before.endOffset();
+        }
         checkKept();
         check(state.leaderEpoch() >= before.leaderEpoch(), () -> "has a lower leader epoch than " + before);
         check(state.startOffset() <= erasableOffset(), () -> "is trimmed, but must keep " + erasableOffset());
