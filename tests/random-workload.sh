@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: tests/random-workload.sh FIRST_SEED [COUNT]
 # Runs random workloads on Freshet and on Apache Kafka, and prints each plan and its checks. The exit code is 1 if a seed fails.
+# Most seeds end by damaging and repairing an object of the store or of a backup.
 # Environment variables (defaults in parentheses):
 #   MODE  both, freshet to omit Kafka, or plan to print the plans without running them (both)
 #   WAL   block, s3, express or replicated: runs the next COUNT seeds that draw this WAL (any)

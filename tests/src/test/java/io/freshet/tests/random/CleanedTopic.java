@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** A topic with retention, log compaction or both. It gets unique keys, updates and tombstones at a steady rate. Thread-safe. */
 final class CleanedTopic {
@@ -107,6 +108,17 @@ final class CleanedTopic {
                 .count();
         target.report().atMost(topic.name() + ": records removed early", missing, 0);
         return read;
+    }
+
+    /** Prevents further removals, and returns what is left. */
+    Ledger freeze() throws Exception {
+        target.configure(
+                ConfigResource.Type.TOPIC,
+                topic.name(),
+                Map.of("retention.ms", "-1", "min.compaction.lag.ms", "86400000"));
+        Ledger left = new Ledger(topic.name(), topic.partitions());
+        target.read(left.partitions, left::add);
+        return left;
     }
 
     private boolean expires() {

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -86,22 +84,14 @@ final class Consumers {
     }
 
     void shareGroup(int members, Ledger written) throws Exception {
-        List<AlterConfigOp> configs = Stream.of(
-                        new ConfigEntry("share.auto.offset.reset", "earliest"),
-                        new ConfigEntry("share.isolation.level", "read_committed"))
-                .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                .toList();
-        target.admin()
-                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, "share"), configs))
-                .all()
-                .get();
+        target.configure(
+                ConfigResource.Type.GROUP,
+                "share",
+                Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_committed"));
         Ledger read = expectAll("share group", written);
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", target.brokers().get(0).bootstrap(), "group.id", "share");
         for (int i = 0; i < members; i++) {
             tasks.start("share group", () -> {
-                try (var consumer =
-                        new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                try (var consumer = shareConsumer(target)) {
                     consumer.subscribe(List.of(written.topic));
                     while (tasks.pause(0)) {
                         consumer.poll(POLL).forEach(read::add);
@@ -111,10 +101,25 @@ final class Consumers {
         }
     }
 
+    static KafkaShareConsumer<byte[], byte[]> shareConsumer(Target target) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", target.brokers().get(0).bootstrap(), "group.id", "share");
+        return new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
     /** Waits until the groups have read everything, and each replay has received records. */
     void check(String phase) throws Exception {
         for (var each : outstanding.entrySet()) {
-            target.eventually(phase + ": " + each.getKey(), Target.TIMEOUT, each.getValue(), 0);
+            try (Waits.Wait wait = target.waits().begin(each.getKey())) {
+                AtomicLong last = new AtomicLong();
+                Callable<Long> remaining = () -> {
+                    if (last.getAndSet(each.getValue().call()) != last.get()) {
+                        wait.progress();
+                    }
+                    return last.get();
+                };
+                target.eventually(phase + ": " + each.getKey(), Target.TIMEOUT, remaining, 0);
+            }
         }
     }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.random;
 
+import io.freshet.recovery.repair.LostRecords;
 import io.freshet.tests.workload.Workload;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -52,7 +54,7 @@ final class Ledger {
     }
 
     void add(ConsumerRecord<byte[], byte[]> record) {
-        add(record.partition(), record.offset(), record.value());
+        add(record.partition(), record.offset(), Objects.requireNonNullElseGet(record.value(), record::key));
     }
 
     synchronized void addBatch(int partition, int sizeBytes) {
@@ -76,6 +78,34 @@ final class Ledger {
     synchronized long deleteAll(int partition) {
         startOffsets[partition] = endOffsets[partition];
         return startOffsets[partition];
+    }
+
+    /** Forgets the records in those ranges that belong to this topic. */
+    void remove(List<LostRecords> lost) {
+        for (LostRecords range : lost) {
+            int dash = range.partition().lastIndexOf('-');
+            if (dash == topic.length() && range.partition().startsWith(topic)) {
+                remove(Integer.parseInt(range.partition().substring(dash + 1)), range.startOffset(), range.endOffset());
+            }
+        }
+    }
+
+    synchronized void remove(int partition, long startOffset, long endOffset) {
+        long end = Math.min(endOffset, endOffsets[partition]);
+        Arrays.fill(checksums[partition], (int) Math.min(startOffset, end), (int) end, 0);
+    }
+
+    synchronized String firstDifference(Ledger read) {
+        for (int partition = 0; partition < checksums.length; partition++) {
+            for (int offset = 0; offset < Math.max(endOffset(partition), read.endOffset(partition)); offset++) {
+                int found = read.checksum(partition, offset);
+                if (found != checksum(partition, offset)) {
+                    return partitions.get(partition) + (found == 0 ? " lacks the" : " has an unexpected")
+                            + " record at offset " + offset;
+                }
+            }
+        }
+        return "none";
     }
 
     /** Counts the records that are missing, different or unexpected in {@code read}. */

@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Runs the workload of a seed on Freshet and on Apache Kafka. This is the main class of {@code tests/random-workload.sh}. */
 public final class RandomWorkload {
-    private static final Map<String, String> SETTINGS = Map.of(
+    static final Map<String, String> SETTINGS = Map.of(
             "offsets.topic.num.partitions", "2",
             "transaction.state.log.num.partitions", "2",
             "share.coordinator.state.topic.num.partitions", "2",
@@ -49,16 +49,16 @@ public final class RandomWorkload {
                 .limit(Long.parseLong(args[3]))
                 .toArray();
         for (long seed : seeds) {
+            Plan plan = Plan.draw(seed);
             if (args[0].equals("plan")) {
-                System.out.println(Plan.draw(seed).text());
+                System.out.println(plan.text() + "\n  " + Damage.draw(plan).text());
                 continue;
             }
             Path directory = Files.createTempDirectory(Path.of(args[1]), "seed-" + seed + "-");
-            if (run(seed, directory, args[0].equals("both")).isEmpty()) {
-                System.out.println("Seed " + seed + " passed");
+            if (run(plan, Damage.draw(plan), directory, args[0].equals("both")).isEmpty()) {
                 Utils.delete(directory.toFile());
             } else {
-                System.out.println("Seed " + seed + " failed; the logs are in " + directory);
+                System.out.println("  The logs are in " + directory);
                 failed.add(seed);
             }
         }
@@ -67,21 +67,25 @@ public final class RandomWorkload {
     }
 
     /** Prints the plan and all checks, and returns the failed ones. */
-    static List<String> run(long seed, Path directory, boolean comparesWithKafka) {
-        Plan plan = Plan.draw(seed);
+    static List<String> run(Plan plan, Damage damage, Path directory, boolean comparesWithKafka) {
+        long beginMs = Tasks.nowMs();
         System.out.println(plan.text());
         Report freshet = new Report();
-        freshet.step("the run on Freshet", () -> onFreshet(plan, directory.resolve("freshet"), freshet));
+        freshet.outcome(damage.text());
+        freshet.step("the run on Freshet", () -> onFreshet(plan, damage, directory.resolve("freshet"), freshet));
         Incidents.takeExcept().stream().limit(5).forEach(freshet::fail);
         Report kafka = new Report();
         if (comparesWithKafka) {
             kafka.step("the run on Kafka", () -> onKafka(plan, directory.resolve("kafka"), kafka));
             Incidents.takeExcept().forEach(kafka::fail);
         }
-        return freshet.print(kafka);
+        List<String> failures = freshet.print(kafka);
+        System.out.println("Seed " + plan.seed() + (failures.isEmpty() ? " passed" : " failed") + " in "
+                + (Tasks.nowMs() - beginMs) / 1000 + " s: " + freshet.outcomes());
+        return failures;
     }
 
-    private static void onFreshet(Plan plan, Path directory, Report report) throws Exception {
+    private static void onFreshet(Plan plan, Damage damage, Path directory, Report report) throws Exception {
         List<Store> stores = new ArrayList<>();
         for (int i = 0; i < (plan.servers().wal().equals("express") ? 4 : 1); i++) {
             StoreLatency latency =
@@ -91,12 +95,14 @@ public final class RandomWorkload {
         }
         try (Cluster cluster = start(plan.servers(), directory, stores);
                 Target target =
-                        Target.of(cluster.ids().stream().map(cluster::node).toList(), report)) {
+                        Target.of(cluster.ids().stream().map(cluster::node).toList(), report);
+                Judge judge = new Judge(plan, damage, cluster, target, stores, directory)) {
             Costs costs = new Costs(plan, cluster, stores.get(0), target);
             Traffic traffic = new Traffic(plan, target);
             traffic.run(() ->
                     report.step("costs", () -> costs.checkLoad(traffic.ledgers(), stores.get(stores.size() - 1))));
             costs.checkMemory();
+            report.step("preparation of the damage", judge::prepare);
             report.step("restart", () -> restart(cluster));
             traffic.ledgers().forEach(ledger -> target.awaitLeaders(ledger.partitions));
             List<TopicPartition> all = traffic.events.partitions.stream()
@@ -113,6 +119,8 @@ public final class RandomWorkload {
                 report.step("deletions", () -> costs.checkDeletions(traffic.repartition));
             }
             costs.checkMemory();
+            stores.forEach(store -> store.latency(StoreLatency.none()));
+            report.step("damage", () -> judge.run(traffic));
         } finally {
             stores.forEach(store -> Utils.closeQuietly(store, "store"));
         }
@@ -148,12 +156,19 @@ public final class RandomWorkload {
                 .start();
     }
 
-    /** Empties the caches. A single voter stops last. */
-    private static void restart(Cluster cluster) throws IOException {
+    /** A single voter stops last. */
+    static void stop(Cluster cluster) {
         for (int id = cluster.ids().size(); id > 0; id--) {
             if (cluster.node(id).isAlive()) {
                 cluster.stop(id);
             }
+        }
+    }
+
+    /** Empties the caches. */
+    private static void restart(Cluster cluster) throws IOException {
+        stop(cluster);
+        for (int id : cluster.ids()) {
             Files.write(cluster.propertiesFile(id), AFTER_RESTART, StandardOpenOption.APPEND);
         }
         cluster.ids().forEach(cluster::start);

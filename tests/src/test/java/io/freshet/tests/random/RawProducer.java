@@ -42,6 +42,10 @@ final class RawProducer implements AutoCloseable {
 
     /** Writes one batch to each of {@code count} consecutive partitions. It finds their leaders by trying each broker. */
     void write(int firstPartition, int count, Plan.Batches shape, SplittableRandom random) throws Exception {
+        target.waits().during("producer of " + ledger.topic, () -> deliver(firstPartition, count, shape, random));
+    }
+
+    private void deliver(int firstPartition, int count, Plan.Batches shape, SplittableRandom random) throws Exception {
         long deadlineMs = Tasks.nowMs() + Target.TIMEOUT.toMillis();
         if (producerId < 0) {
             var request = new InitProducerIdRequestData().setTransactionalId(null);

@@ -16,6 +16,7 @@ final class Report {
     private final Map<String, Check> checks = new LinkedHashMap<>();
     private final Map<String, String> errors = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
+    private final List<String> outcomes = new ArrayList<>();
 
     private record Check(long value, long bound) {}
 
@@ -32,6 +33,15 @@ final class Report {
 
     synchronized void fail(String message) {
         failures.add(message);
+    }
+
+    /** Adds to the seed's summary line. */
+    synchronized void outcome(String text) {
+        outcomes.add(text);
+    }
+
+    synchronized String outcomes() {
+        return String.join("; ", outcomes);
     }
 
     /** Records the failure of a step instead of throwing it, so that the later steps still run. */

@@ -56,6 +56,15 @@ final class Traffic {
         return List.of(events, repartition, orders, pings, archive);
     }
 
+    /** Returns the records of all topics, which no longer change. */
+    List<Ledger> freeze() throws Exception {
+        List<Ledger> all = new ArrayList<>(ledgers());
+        for (CleanedTopic topic : cleaned) {
+            all.add(topic.freeze());
+        }
+        return all;
+    }
+
     /** Writes everything, runs {@code afterLoad}, and replays while the clients of the load are still connected. */
     void run(Runnable afterLoad) {
         try (Tasks background = new Tasks(report)) {

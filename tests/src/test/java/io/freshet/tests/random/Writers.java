@@ -77,7 +77,11 @@ record Writers(Plan plan, Target target, Tasks tasks) {
                 if (plan.orders().isTransactional()) {
                     producer.initTransactions();
                 }
-                spread(plan.loadMs() / 1500, random, index -> order(producer, ledger, random, index % 3 == 1));
+                spread(
+                        plan.loadMs() / 1500,
+                        random,
+                        index -> target.waits()
+                                .during("producer of orders", () -> order(producer, ledger, random, index % 3 == 1)));
             }
         });
     }
