@@ -31,6 +31,12 @@ class ReleasedLevel5IT extends ReleasedExpressContract {
         fixture.settings.remove("undo.retention.ms");
         fixture.run("backup", "--to", fixture.uri("backup"), "--verify").success();
         fixture.restore("restored").success();
+        // The sample was moved, so the backup continues without its table.
+        assertThat(fixture.run("backup", "--bucket", fixture.uri("data/objects"), "--to", fixture.uri("backup"))
+                        .failure())
+                .contains("The newest point has the topics");
+        assertThat(fixture.files("backup")).containsKey("backup/points.copy/0000000000000001");
+        fixture.run("backup", "--to", fixture.uri("backup"), "--verify").success();
 
         try (EmbeddedServer restored = fixture.start("restored")) {
             var records = readByPartition(new Clients(restored.bootstrap()), "plain", "read_uncommitted");

@@ -157,7 +157,7 @@ public final class ObjectKeys {
             return -1;
         }
         try {
-            long id = Long.parseUnsignedLong(key, key.length() - 16, key.length(), 16);
+            long id = HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
             return dataKey(id).equals(key) ? id : -1;
         } catch (NumberFormatException e) {
             return -1;

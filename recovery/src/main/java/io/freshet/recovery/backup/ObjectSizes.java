@@ -7,9 +7,9 @@ import java.util.Map;
 
 /** The sizes of data objects by ID, in about 9 bytes each. Used by one thread. */
 final class ObjectSizes {
-    private static final int PAGE_IDS = 1024;
+    private static final int PAGE_IDS = 256;
     private static final int SIZE_BITS = 48;
-    private static final int GROWTH = 32;
+    private static final int GROWTH = 16;
 
     /** The first element of a page is its number of entries. They ascend, and each has the ID's low bits above the size. */
     private final Map<Long, long[]> pages = new HashMap<>();

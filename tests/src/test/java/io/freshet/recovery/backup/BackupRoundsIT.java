@@ -124,6 +124,23 @@ class BackupRoundsIT {
         }
     }
 
+    @Test
+    void theAuditOfALargeBackupFindsAllLostObjectsAtOnce() {
+        GeneratedCluster large = new GeneratedCluster(25_000);
+        large.advance(1, 0, 0);
+        target.set(BackupPoints.OWNER_KEY, Documents.encode(new BackupPoints.Owner(1, "generated", "")));
+        target.ids.or(large.store.ids);
+        try (Backup backup = large.backupTo(target, scratch)) {
+            backup.run(WEEK);
+            backup.run(WEEK);
+            target.ids.clear();
+            large.store.objects.clear();
+            assertThatThrownBy(() -> backup.run(WEEK)).hasMessageContaining("no metadata mirror");
+            assertThat(backup.status().damagedInNewestPoint()).isEqualTo(25_000);
+            assertThat(backup.currentAsOfMs()).isZero();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void aTableFileIsComparedWithItsChecksum(Fault fault) {

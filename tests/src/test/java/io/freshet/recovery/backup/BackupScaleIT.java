@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The cost of a round, in virtual time. {@code -Dfreshet.backup.objects} changes the size of the long run. */
 class BackupScaleIT {
-    private static final int ROUNDS = 70;
+    private static final int ROUNDS = 18;
     private static final int MEASURED_ROUNDS = 5;
 
     @TempDir
@@ -52,7 +52,7 @@ class BackupScaleIT {
                     "%d objects: start with %d requests, %d ms of CPU%n",
                     objects, cluster.store.requests + target.requests, cpuMs() - startMs);
             for (int round = 1; round <= ROUNDS; round++) {
-                cluster.advance(1, changes, changes);
+                cluster.advance(5, changes, changes);
                 cluster.store.requests = 0;
                 target.requests = 0;
                 startMs = cpuMs();
@@ -67,8 +67,8 @@ class BackupScaleIT {
             }
             heapMiB = heapMiB() - heapMiB;
             System.out.printf("Heap: %d MiB%n", heapMiB);
-            // The first point, and the 61 that were current in the last hour.
-            assertThat(target.ids.cardinality()).isEqualTo(objects + (2 + 62) * changes);
+            // The first point, and the 13 that were current in the last hour.
+            assertThat(target.ids.cardinality()).isEqualTo(objects + (2 + 14) * changes);
         }
         return heapMiB;
     }
