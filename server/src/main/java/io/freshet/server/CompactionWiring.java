@@ -97,7 +97,8 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
                         around.streams::isOverloaded,
                         opened),
                 partitions::open,
-                topicConfigs,
+                topic -> CoordinatorHistory.keep(
+                        CoordinatorHistory.durationMs(config), topic, topicConfigs.apply(topic)),
                 around.guard,
                 around.streams::uploadNow);
         opened.add("log compaction", cleaning).start();

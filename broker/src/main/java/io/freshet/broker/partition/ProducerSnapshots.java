@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
@@ -106,20 +107,42 @@ public final class ProducerSnapshots {
         return write(List.of(), 0);
     }
 
+    /**
+     * What a snapshot shows of a producer's transactions.
+     *
+     * @param hasMarker whether the producer has ended a transaction in the partition
+     * @param markerTimeMs the timestamp of its last marker; −1 if that of a batch has replaced it
+     */
+    public record Transactional(
+            long producerId, short producerEpoch, boolean isOpen, boolean hasMarker, long markerTimeMs) {}
+
     /** The number of producers with an open transaction in a valid snapshot. */
     public static int openTransactions(byte[] snapshot) {
+        return (int)
+                transactional(snapshot).stream().filter(Transactional::isOpen).count();
+    }
+
+    /** The transactional producers in a valid snapshot. */
+    public static List<Transactional> transactional(byte[] snapshot) {
+        List<Transactional> producers = new ArrayList<>();
         if (snapshot.length == 0) {
-            return 0;
+            return producers;
         }
         ByteBuffer in = ByteBuffer.wrap(snapshot).position(snapshot[0] == CLEANED_VERSION ? 9 : 1);
-        int open = 0;
         for (int left = in.getInt(); left > 0; left--) {
-            in.position(in.position() + TIMESTAMP_POSITION + Long.BYTES);
-            open += in.getLong() >= 0 ? 1 : 0;
+            long producerId = in.getLong();
+            short producerEpoch = in.getShort();
+            boolean hasMarker = in.getInt() >= 0;
+            long timeMs = in.getLong();
+            boolean isOpen = in.getLong() >= 0;
             int batches = in.get();
             in.position(in.position() + batches * BATCH_BYTES);
+            boolean isOfBatch = isOpen || (batches > 0 && in.getLong(in.position() - Long.BYTES) == timeMs);
+            if (isOpen || hasMarker) {
+                producers.add(new Transactional(producerId, producerEpoch, isOpen, hasMarker, isOfBatch ? -1 : timeMs));
+            }
         }
-        return open;
+        return producers;
     }
 
     private static ByteBuffer putHead(ByteBuffer out, long cleanedEndOffset) {

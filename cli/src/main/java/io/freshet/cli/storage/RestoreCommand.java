@@ -74,7 +74,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--accept-loss",
             description =
-                    "Restore even if the mirror lacks the metadata of stored records, which are then discarded, or if the backup lacks data objects.")
+                    "Restore even if the mirror lacks the metadata of stored records, which are then discarded, or if the backup is damaged.")
     boolean acceptLoss;
 
     @Option(
@@ -121,7 +121,7 @@ final class RestoreCommand implements Callable<Integer> {
         print.text("Next: restore the other nodes, and start each with bin/freshet-server-start.sh.");
         print.json(
                 backup == null ? result : new FromBackup(result.clusterId(), result.nodeId(), result.voters(), backup));
-        return backup == null || backup.lost().isEmpty() ? 0 : RESTORED_WITH_LOSS;
+        return backup != null && backup.hasLoss() ? RESTORED_WITH_LOSS : 0;
     }
 
     /** The JSON output with {@code --from}. */
@@ -165,10 +165,23 @@ final class RestoreCommand implements Callable<Integer> {
                         : " The brokers end those that are open in: " + some(backup.openTransactions()) + ".");
         if (!backup.clampedOffsets().isEmpty()) {
             print.text(
-                    "Group offsets that were ahead of the restored log were moved back: %s.",
+                    "Group offsets that were ahead of the restored log or of their transaction's output were moved back: %s.",
                     some(backup.clampedOffsets()));
+            print.text(
+                    "Groups that were moved: %s.",
+                    backup.clampedOffsets().stream()
+                            .map(BackupReport.ClampedOffset::group)
+                            .distinct()
+                            .sorted()
+                            .collect(Collectors.joining(", ")));
         }
         backup.lost().forEach(lost -> print.text("Lost, because the backup is damaged: %s", lost));
+        backup.damaged()
+                .forEach(damage -> print.text(
+                        damage.loss()
+                                ? "Lost, because the backup is damaged: %s"
+                                : "Missing or damaged in the backup, without loss: %s",
+                        damage));
         backup.notes().forEach(print::text);
         print.text("Restart all clients, because offsets are reused.");
     }

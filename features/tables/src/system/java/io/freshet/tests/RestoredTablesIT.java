@@ -11,6 +11,8 @@ import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -173,14 +175,39 @@ class RestoredTablesIT {
         }
         for (String key : fixture.files("original-store").keySet()) {
             if (key.endsWith(".parquet") && !stored.containsKey(key)) {
-                Files.delete(directory.resolve("original-store/" + key));
+                Path file = directory.resolve("original-store/" + key);
+                byte[] bytes = Files.readAllBytes(file);
+                Files.write(file, Arrays.copyOf(bytes, 100));
+                Files.write(file, Arrays.copyOf(bytes, 4), StandardOpenOption.APPEND); // only its size shows the damage
             }
         }
 
         assertThat(fixture.backup("--keep", "0s").failure()).contains("lacks 1 tables, such as topics.damaged");
         assertThat(fixture.files("backup")).containsAllEntriesOf(stored);
-        assertThat(fixture.restore("restored", "--output", "json").success())
+        assertThat(fixture.restore("restored").failure()).contains("table topics.damaged", "--accept-loss");
+        BackupFixture.Result restored = fixture.restore("restored", "--accept-loss", "--output", "json");
+        assertThat(restored.code()).isEqualTo(3);
+        assertThat(restored.output())
                 .contains("\"damaged-0\" : 2", "topics.damaged is not restored", "topics.intact is restored");
+        try (EmbeddedServer server = fixture.start("restored")) {
+            TableServer tables = new TableServer(server);
+            tables.run("resume --topic damaged");
+            tables.awaitRows("topics.damaged", "a=1", "b=2");
+            tables.awaitRows("topics.intact", "a=1");
+        }
+
+        for (String key : fixture.files("backup").keySet()) {
+            Path file = directory.resolve("backup/" + key);
+            if (key.startsWith("backup/tables/")) {
+                Files.delete(file);
+            } else if (key.endsWith(".parquet")) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[bytes.length - 60] ^= 1; // in the footer, which Parquet does not protect
+                Files.write(file, bytes);
+            }
+        }
+        assertThat(fixture.restore("flipped").failure())
+                .contains("table topics.intact", ".parquet is missing or damaged");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.freshet.metadata.mirror.MirrorObject.Kind;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -45,6 +46,25 @@ public final class MirrorCopy implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.MISSING, "The metadata mirror in " + store.describe() + " has no segments");
         }
+        return moveTo(next);
+    }
+
+    /** Moves to the newest state up to {@code endOffset} that needs no missing or damaged object; empty if there is none. */
+    public Optional<MirroredState> readIntact(long endOffset) {
+        close();
+        return Optional.of(new IntactMirror(store, clusterId).position(endOffset))
+                .filter(intact -> intact.endOffset() > 0)
+                .map(this::moveTo)
+                .filter(read -> read.image().features().metadataVersion().isPresent());
+    }
+
+    /** Whether the mirror has a segment that begins at {@code offset} or later. */
+    public boolean extendsBeyond(long offset) {
+        return store.await("listing the metadata mirror", store.list(MirrorKeys.logPrefix(clusterId))).stream()
+                .anyMatch(key -> MirrorKeys.baseOffset(key) >= offset);
+    }
+
+    private MirroredState moveTo(MirrorPosition next) {
         try {
             MirroredState read = state;
             // A reload reports a segment that the source has lost.

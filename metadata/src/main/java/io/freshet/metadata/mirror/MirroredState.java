@@ -120,6 +120,11 @@ public final class MirroredState implements AutoCloseable {
         return state.links();
     }
 
+    /** The caller closes it. */
+    public RegistryView registry() {
+        return state.registry();
+    }
+
     public long registryRevision() {
         try (RegistryView registry = state.registry()) {
             return registry.revision();

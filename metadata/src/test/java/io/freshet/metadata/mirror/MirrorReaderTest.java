@@ -64,6 +64,31 @@ class MirrorReaderTest {
         corrupt("is missing the records from offset 0 to 2");
     }
 
+    @Test
+    void theIntactPartEndsAtADamagedSegmentAndDoesWithoutADamagedSnapshot() {
+        SnapshotRef snapshot = new SnapshotRef(4, new Uuid(-1, 2));
+        segment(Kind.RECORDS, 0, 2, SnapshotRef.NONE, 0, 1);
+        segment(Kind.RECORDS, 2, 6, SnapshotRef.NONE, 2, 3, 4, 5);
+        segment(Kind.RECORDS, 6, 7, snapshot, 6);
+        put(MirrorKeys.snapshot(CLUSTER, snapshot), new Header(Kind.SNAPSHOT, 0, 4, 1, 0, WRITER, SnapshotRef.NONE), 3);
+        assertThat(intactOffsets(7)).containsExactly(3L, 4L, 5L, 6L);
+        assertThat(intactOffsets(2)).containsExactly(0L, 1L);
+        store.objects.put(MirrorKeys.snapshot(CLUSTER, snapshot), new byte[200]);
+        assertThat(intactOffsets(7)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
+        store.objects.remove(MirrorKeys.segment(CLUSTER, 2));
+        assertThat(intactOffsets(7)).containsExactly(0L, 1L);
+    }
+
+    private List<Long> intactOffsets(long endOffset) {
+        List<Long> found = new ArrayList<>();
+        MirrorReader.forEachRun(
+                store,
+                CLUSTER,
+                new IntactMirror(store, CLUSTER).position(endOffset),
+                run -> found.add(run.lastOffset()));
+        return found;
+    }
+
     private void corrupt(String message) {
         assertThatThrownBy(this::offsets)
                 .isInstanceOfSatisfying(

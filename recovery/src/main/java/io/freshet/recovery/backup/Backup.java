@@ -278,7 +278,7 @@ public final class Backup implements AutoCloseable {
         optional.stream().filter(stored::has).forEach(objects.names()::add);
         stored.lacking(data).forEachBatch(keys -> stored.copy(copier, keys).forEach(key -> missing.set(key, true)));
 
-        BackupTables.Copied tables = BackupTables.copy(state, source, keys -> stored.copy(copier, keys));
+        BackupTables.Copied tables = BackupTables.copy(state, source, stored, copier);
         if (!tables.omitted().isEmpty() && !mayOmitTables) {
             throw new FreshetException(ErrorKind.MISSING, "Cannot copy the tables " + tables.omitted());
         }

@@ -19,9 +19,10 @@ import io.freshet.recovery.ObjectCopier.Item;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.OtherStores;
 import io.freshet.recovery.ParallelReads;
+import io.freshet.recovery.backup.BackupReport.Damage;
+import io.freshet.recovery.repair.LostRecords;
 import io.freshet.server.quorum.ObjectMirrorStore;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,17 +51,32 @@ public final class BackupRestore {
     private final OpenStore target;
     private final ParallelReads threads;
     private final Consumer<String> progress;
+    private final Path scratch;
+    private final ReadablePoints points;
+    private final ObjectCopier copier;
 
     /** What the first node has decided. */
-    record Plan(BackupPoint point, String clusterId, UUID storeId, long atMs) {}
+    record Plan(BackupPoint point, String clusterId, UUID storeId, long atMs, List<Damage> damaged) {
+        Plan {
+            damaged = damaged == null ? List.of() : damaged; // absent from the plan of an earlier version
+        }
+    }
 
     private BackupRestore(
-            ServerConfig config, OpenStore backup, OpenStore target, ParallelReads threads, Consumer<String> progress) {
+            ServerConfig config,
+            OpenStore backup,
+            OpenStore target,
+            ParallelReads threads,
+            Path scratch,
+            Consumer<String> progress) {
         this.config = config;
         this.backup = backup;
         this.target = target;
         this.threads = threads;
         this.progress = progress;
+        this.scratch = scratch;
+        this.points = new ReadablePoints(backup, threads, scratch);
+        this.copier = new ObjectCopier(backup, target, threads);
     }
 
     /**
@@ -78,10 +94,10 @@ public final class BackupRestore {
         try (OpenStore backup = OpenStore.open(backupUri);
                 OpenStore target = OpenStore.open(config.storageUri());
                 ParallelReads threads = new ParallelReads(ObjectCopier.THREADS)) {
-            BackupRestore restore = new BackupRestore(config, backup, target, threads, progress);
+            BackupRestore restore = new BackupRestore(config, backup, target, threads, scratch, progress);
             Plan plan = restore.plan(atMs);
             if (target.stat(StoreOwner.KEY).isEmpty()) {
-                restore.fill(plan, acceptsLoss, scratch);
+                restore.fill(plan, acceptsLoss);
             }
             return Documents.read(target, REPORT_KEY, BackupReport.class)
                     .orElseThrow(() -> invalid(target.describe() + " was claimed by a cluster before the restore"
@@ -90,13 +106,14 @@ public final class BackupRestore {
     }
 
     private Plan plan(OptionalLong atMs) {
-        BackupPoints.Owner owner = BackupPoints.owner(backup)
-                .orElseThrow(() -> invalid(backup.describe() + " contains no backup; check --from"));
+        List<Damage> damaged = new ArrayList<>();
         // In this order, because another node writes its plan before anything else.
         Optional<String> used = BackupPoints.anyKey(target);
         Optional<Plan> begun = Documents.read(target, PLAN_KEY, Plan.class);
         Predicate<Plan> isSame = other -> atMs.isEmpty() || atMs.getAsLong() == other.atMs();
-        BackupPoint point = begun.filter(isSame).map(Plan::point).orElseGet(() -> select(atMs));
+        BackupPoint point = begun.filter(isSame)
+                .map(Plan::point)
+                .orElseGet(() -> points.select(atMs.orElse(Long.MAX_VALUE), damaged::add));
         requireApart(config, point.source(), "the original cluster's object store");
         point.walStores().forEach(wal -> requireApart(config, wal, "the original cluster's WAL store"));
         if (begun.isEmpty() && used.isPresent()) {
@@ -116,31 +133,16 @@ public final class BackupRestore {
             return Documents.agree(
                     target,
                     PLAN_KEY,
-                    new Plan(point, MetadataFormat.newClusterId(random), random.nextUuid(), atMs.orElse(-1)),
+                    new Plan(point, MetadataFormat.newClusterId(random), random.nextUuid(), atMs.orElse(-1), damaged),
                     Plan.class);
         });
-        if (!plan.point().clusterId().equals(owner.clusterId())
+        if (!plan.point().clusterId().equals(points.clusterId())
                 || (!isSame.test(plan) && !plan.point().equals(point))) {
             throw invalid(target.describe() + " holds a restore of the point "
                     + plan.point().time() + " of cluster " + plan.point().clusterId()
                     + ". Use the same --from and --at on every node, or set storage.uri to an empty store");
         }
         return plan;
-    }
-
-    private BackupPoint select(OptionalLong atMs) {
-        List<BackupPoint> points = new ArrayList<>();
-        BackupPoints.forEach(backup, threads, stored -> points.add(stored.point()));
-        if (points.isEmpty()) {
-            throw invalid("The backup in " + backup.describe() + " has no point, because no copy has finished");
-        }
-        return points.stream()
-                .filter(point -> point.timeMs() <= atMs.orElse(Long.MAX_VALUE))
-                .reduce((older, newer) -> newer)
-                .orElseThrow(() -> invalid("The backup has no point at or before "
-                        + Instant.ofEpochMilli(atMs.orElse(0)) + ". It has " + points.size() + " points, from "
-                        + points.get(0).time() + " to "
-                        + points.get(points.size() - 1).time()));
     }
 
     private static void requireApart(ServerConfig config, StoreLocation other, String what) {
@@ -155,29 +157,37 @@ public final class BackupRestore {
         });
     }
 
-    private void fill(Plan plan, boolean acceptsLoss, Path scratch) {
-        BackupPoint point = plan.point();
-        progress.accept("Copying the point " + point.time() + " to " + target.describe());
-        try (MirrorCopy mirror = new MirrorCopy(
-                new ObjectMirrorStore(backup.writable()), point.clusterId(), scratch.resolve("metadata"))) {
-            MirroredState state = mirror.readTo(point.endOffset());
-            if (state.summary().endOffset() != point.endOffset()) {
-                throw incomplete(point, "the last mirror segment");
+    private void fill(Plan plan, boolean acceptsLoss) {
+        List<Damage> damaged = new ArrayList<>(plan.damaged());
+        try (MirrorCopy mirror = points.mirror("metadata")) {
+            ReadablePoints.Opened opened = points.open(plan.point(), mirror, damaged::add);
+            BackupPoint point = opened.point();
+            MirroredState state = opened.state();
+            if (!acceptsLoss) {
+                requireNoLoss(damaged, List.of(), List.of());
             }
-            List<String> damaged = copy(plan, mirror, state);
-            SalvagedPoint salvaged = new SalvagedPoint(state, backup, damaged);
-            if (!acceptsLoss && !salvaged.lost().isEmpty()) {
-                salvaged.lost().forEach(lost -> progress.accept("Not in the backup: " + lost));
-                throw invalid("The backup in " + backup.describe() + " lacks " + damaged.get(0)
-                        + " or has a damaged copy. Add --accept-loss to restore everything but the listed offsets,"
-                        + " or restore an earlier point into an empty store");
+            progress.accept("Copying the point " + point.time() + " to " + target.describe());
+            List<String> damagedData = copyData(state);
+            SalvagedPoint salvaged = new SalvagedPoint(state, backup, damagedData);
+            Map<String, String> omitted =
+                    BackupTables.copyIntact(opened, backup, threads, this::copyAbsent, damaged::add);
+            BackupTables.Restored tables =
+                    BackupTables.restore(state, point.source().location(), target, omitted, damaged::add);
+            if (!acceptsLoss) {
+                requireNoLoss(damaged, salvaged.lost(), damagedData);
             }
             List<ApiMessageAndVersion> replacements = salvaged.write(target, scratch, point.timeMs());
+            RestoredLogs logs = new RestoredLogs(state, target, threads, salvaged::current);
+            copyAbsent(RestoredCheckpoints.select(state, logs, backup, threads, damaged::add));
+            copyAbsent(RestoredRegistry.select(state, backup, threads, damaged::add));
+            copyMirror(plan, mirror);
 
-            RestoredLogs logs = new RestoredLogs(state, target, threads, salvaged);
-            OffsetClamps clamps = OffsetClamps.write(logs, state.nextObjectId() + replacements.size(), point.timeMs());
-            BackupTables.Restored tables =
-                    BackupTables.restore(state, point.source().location(), target);
+            OffsetClamps clamps = OffsetClamps.write(
+                    logs,
+                    TransactionScan.run(state, logs, config),
+                    visitor -> points.visitEarlier(point, visitor),
+                    state.nextObjectId() + replacements.size(),
+                    point.timeMs());
             StoreMark mark = new StoreMark(plan.storeId(), 0);
             List<ApiMessageAndVersion> records = new ArrayList<>(Detachment.records(state, mark));
             UndoRenewal undo = UndoRenewal.of(state, config, Clock.system().wallMs());
@@ -185,6 +195,7 @@ public final class BackupRestore {
             records.addAll(replacements);
             records.addAll(clamps.records());
             records.addAll(tables.records());
+            records.addAll(RestoredRegistry.complete(state, backup, target));
             List<String> notes = new ArrayList<>(Detachment.notes(state));
             notes.addAll(tables.notes());
             notes.addAll(undo.notes());
@@ -199,57 +210,56 @@ public final class BackupRestore {
                     logs.withOpenTransactions(),
                     clamps.offsets(),
                     notes,
-                    salvaged.lost());
+                    salvaged.lost(),
+                    damaged);
             Documents.create(target, REPORT_KEY, Documents.encode(report));
             mirror.complete(new ObjectMirrorStore(target.writable()), plan.clusterId(), records);
             Documents.create(target, StoreOwner.KEY, new StoreOwner(plan.clusterId(), 0, mark).encode());
         }
     }
 
+    private void requireNoLoss(List<Damage> damaged, List<LostRecords> lost, List<String> damagedData) {
+        List<Damage> losses = damaged.stream().filter(Damage::loss).toList();
+        if (!lost.isEmpty() || !losses.isEmpty()) {
+            Stream.concat(lost.stream(), losses.stream())
+                    .forEach(loss -> progress.accept("Not in the backup: " + loss));
+            throw invalid("The backup in " + backup.describe() + " lacks "
+                    + (lost.isEmpty() ? "a part of the point" : damagedData.get(0))
+                    + " or has a damaged copy. Add --accept-loss to restore everything that is not listed,"
+                    + " or restore another point into an empty store");
+        }
+    }
+
     /** Returns the data objects that are missing or damaged in the backup. */
-    private List<String> copy(Plan plan, MirrorCopy mirror, MirroredState state) {
-        BackupPoint point = plan.point();
-        ObjectCopier copier = new ObjectCopier(backup, target, threads);
+    private List<String> copyData(MirroredState state) {
         List<String> damaged = new ArrayList<>();
         SourceAudit.forEachLivePage(state, page -> {
-            damaged.addAll(copyAbsent(copier, page.stream().map(Item::of).toList()));
+            damaged.addAll(copyAbsent(page.stream().map(Item::of).toList()));
             progress.accept("Copied " + copier.objects() + " objects, " + copier.bytes() + " bytes");
         });
-        copyAbsent(copier, OptionalObjects.of(state, backup, List.of()));
-        if (!point.tableFiles().isEmpty()) {
-            String[] files = Documents.read(backup, point.tableFiles(), String[].class)
-                    .orElseThrow(() -> incomplete(point, point.tableFiles()));
-            require(point, copyAbsent(copier, Stream.of(files).map(Item::of).toList()));
-        }
-        List<Item> segments = mirror.keys().stream()
-                .map(key -> new Item(key, mirror.keyIn(plan.clusterId(), key), ObjectCopier.ANY_SIZE))
-                .toList();
-        require(point, copyAbsent(copier, segments));
         return damaged;
     }
 
+    private void copyMirror(Plan plan, MirrorCopy mirror) {
+        List<String> missing = copyAbsent(mirror.keys().stream()
+                .map(key -> new Item(key, mirror.keyIn(plan.clusterId(), key), ObjectCopier.ANY_SIZE))
+                .toList());
+        if (!missing.isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.MISSING,
+                    missing.get(0) + " was deleted from " + backup.describe()
+                            + " during the restore. Stop the backup process, and restore another point into an empty store");
+        }
+    }
+
     /** Returns the keys that the backup lacks. */
-    private List<String> copyAbsent(ObjectCopier copier, List<Item> items) {
+    private List<String> copyAbsent(List<Item> items) {
         List<Item> absent = new ArrayList<>();
         threads.forEach(
                 items,
                 item -> target.stat(item.targetKey()).isEmpty() ? List.of(item) : List.<Item>of(),
                 absent::addAll);
         return copier.copy(absent, (key, sizeBytes) -> {});
-    }
-
-    private void require(BackupPoint point, List<String> missing) {
-        if (!missing.isEmpty()) {
-            throw incomplete(point, missing.get(0));
-        }
-    }
-
-    private FreshetException incomplete(BackupPoint point, String what) {
-        return new FreshetException(
-                ErrorKind.MISSING,
-                "The backup in " + backup.describe() + " lacks " + what + " of the point " + point.time()
-                        + ". Either the point has expired meanwhile, or something else deletes objects there."
-                        + " Restore another point into an empty store");
     }
 
     private static FreshetException invalid(String message) {

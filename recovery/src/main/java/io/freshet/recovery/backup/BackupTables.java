@@ -6,12 +6,18 @@ import io.freshet.common.FreshetException;
 import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.metadata.record.CatalogRecord;
 import io.freshet.metadata.undo.DeletedTopic;
+import io.freshet.recovery.CheckedRead.Content;
+import io.freshet.recovery.ObjectCopier;
+import io.freshet.recovery.ObjectCopier.Item;
 import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.ParallelReads;
+import io.freshet.recovery.backup.BackupReport.Damage;
 import io.freshet.tables.api.TableBackups;
 import io.freshet.tables.api.TableKeys;
 import io.freshet.tables.api.TableStores;
 import io.freshet.tables.engine.catalog.EntryNames;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +26,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -61,12 +69,8 @@ final class BackupTables {
         }
     }
 
-    /**
-     * Copies the files that the tables of this state need, which depend on its end offsets too.
-     *
-     * @param copier returns the keys that the source lacks
-     */
-    static Copied copy(MirroredState state, OpenStore source, UnaryOperator<List<String>> copier) {
+    /** Copies the files that the tables of this state need, which depend on its end offsets too. */
+    static Copied copy(MirroredState state, OpenStore source, StoredObjects stored, ObjectCopier copier) {
         TableBackups.Point point = point(state, source.location(), source);
         NavigableMap<String, String> omitted = new TreeMap<>();
         if (point.tables().isEmpty()) {
@@ -78,20 +82,126 @@ final class BackupTables {
                                     "all tables refer to this store as " + location + ", so use that location")));
             return new Copied(List.of(), omitted);
         }
-        Map<String, Set<String>> tables = TableBackups.load().keys(point, omitted::put);
-        for (String lost : Set.copyOf(copier.apply(sortedKeys(tables)))) {
-            tables.forEach((name, keys) -> {
-                if (keys.contains(lost)) {
-                    omitted.put(name, lost + " is missing");
-                }
-            });
+        Map<String, Map<String, Long>> tables = TableBackups.load().keys(point, omitted::put);
+        List<Item> wanted = new ArrayList<>();
+        for (Item item : items(tables)) {
+            if (!stored.has(item.key())) {
+                wanted.add(withChecksum(item, stored.content(item.key())));
+            } else if (item.sizeBytes() != ObjectCopier.ANY_SIZE && item.sizeBytes() != stored.sizeBytes(item.key())) {
+                wanted.add(item); // release 0.4.0 has copied truncated files
+            }
         }
-        tables.keySet().removeAll(omitted.keySet());
-        return new Copied(sortedKeys(tables), omitted);
+        omit(tables, copier.copyContents(wanted, stored::add), omitted);
+        return new Copied(items(tables).stream().map(Item::key).toList(), omitted);
     }
 
-    private static List<String> sortedKeys(Map<String, Set<String>> tables) {
-        return tables.values().stream().flatMap(Set::stream).distinct().sorted().toList();
+    /** Copies the intact tables of a point out of the backup, and returns the reason for each other one. */
+    static Map<String, String> copyIntact(
+            ReadablePoints.Opened opened,
+            OpenStore backup,
+            ParallelReads reads,
+            Function<List<Item>, List<String>> copier,
+            Consumer<Damage> onDamage) {
+        TableBackups.Point point = point(opened.state(), opened.point().source().location(), backup);
+        Map<String, String> omitted = new TreeMap<>();
+        if (point.tables().isEmpty()) {
+            return omitted;
+        }
+        TableBackups backups = TableBackups.load();
+        Map<String, Map<String, Long>> tables = backups.keys(point, omitted::put);
+        Set<String> unused = new TreeSet<>(listedFiles(opened.point(), backup, onDamage));
+        items(tables).forEach(item -> unused.remove(item.key()));
+        unused.forEach(key -> tableOf(point, key)
+                .ifPresent(name ->
+                        omitted.putIfAbsent(name, key + " is missing, or the file that refers to it is damaged")));
+        Map<String, Content> contents = contents(opened.point(), backup, onDamage);
+        List<String> damaged = new ArrayList<>();
+        reads.forEach(
+                items(tables),
+                item -> Optional.of(item.key())
+                        .filter(key ->
+                                withChecksum(item, contents.get(key)).checksum() < 0 && !backups.isIntact(point, key)),
+                key -> key.ifPresent(damaged::add));
+        omit(tables, damaged, omitted);
+        omit(
+                tables,
+                copier.apply(items(tables).stream()
+                        .map(item -> withChecksum(item, contents.get(item.key())))
+                        .toList()),
+                omitted);
+        return omitted;
+    }
+
+    private static Item withChecksum(Item item, @Nullable Content content) {
+        return content == null ? item : new Item(item.key(), item.key(), item.sizeBytes(), content.checksum());
+    }
+
+    /** What the table files contained when they were copied. Release 0.4.0 did not record that. */
+    private static Map<String, Content> contents(BackupPoint point, OpenStore backup, Consumer<Damage> onDamage) {
+        Optional<String> key = BackupPoints.read(backup, point.number())
+                .map(BackupPoints.Stored::lists)
+                .map(lists -> lists.get(TableBackups.PREFIX));
+        Optional<ObjectLists.Document> list =
+                key.flatMap(found -> Documents.readIntact(backup, found, ObjectLists.Document.class));
+        if (key.isPresent() && list.isEmpty()) {
+            onDamage.accept(new Damage(key.get(), false, "the table files were verified without its checksums"));
+        }
+        return list.map(ObjectLists.Document::objects).orElse(Map.of());
+    }
+
+    private static List<String> listedFiles(BackupPoint point, OpenStore backup, Consumer<Damage> onDamage) {
+        if (point.tableFiles().isEmpty()) {
+            return List.of();
+        }
+        Optional<String[]> files = Documents.readIntact(backup, point.tableFiles(), String[].class);
+        if (files.isEmpty()) {
+            onDamage.accept(new Damage(point.tableFiles(), false, "the tables' own metadata lists the same files"));
+        }
+        return files.map(Arrays::asList).orElse(List.of());
+    }
+
+    /** The table with the innermost directory that contains a file. */
+    private static Optional<String> tableOf(TableBackups.Point point, String key) {
+        return point.tables().entrySet().stream()
+                .map(table -> Map.entry(
+                        table.getKey(),
+                        table.getValue().substring(0, table.getValue().lastIndexOf("/metadata/") + 1)))
+                .filter(directory -> !directory.getValue().isEmpty()
+                        && (point.location() + "/" + key).startsWith(directory.getValue()))
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
+    }
+
+    private static void omit(
+            Map<String, Map<String, Long>> tables, List<String> damagedKeys, Map<String, String> omitted) {
+        tables.forEach((name, files) -> damagedKeys.stream()
+                .filter(files::containsKey)
+                .findFirst()
+                .ifPresent(key -> omitted.put(name, key + " is missing or damaged")));
+        tables.keySet().removeAll(omitted.keySet());
+    }
+
+    /** Sorted by key. */
+    private static List<Item> items(Map<String, Map<String, Long>> tables) {
+        Map<String, Item> items = new TreeMap<>();
+        tables.values()
+                .forEach(files -> files.forEach((key, sizeBytes) -> items.put(
+                        key, sizeBytes == TableBackups.UNKNOWN_SIZE ? Item.of(key) : new Item(key, key, sizeBytes))));
+        return List.copyOf(items.values());
+    }
+
+    /** Whether the backup has the metadata file of each table in the original cluster's store. */
+    static boolean hasMetadata(MirroredState state, String originalLocation, OpenStore backup) {
+        return point(state, originalLocation, backup).tables().values().stream()
+                .allMatch(file -> backup.stat(file.substring(originalLocation.length() + 1))
+                        .isPresent());
+    }
+
+    /** The location of the original cluster's store; empty if the backup has no tables. */
+    static Optional<String> originalLocation(MirroredState state, OpenStore backup) {
+        return state.catalog().startingWith(TABLE_ENTRY).values().stream()
+                .flatMap(file -> otherLocation(backup, file).stream())
+                .findFirst();
     }
 
     /** The location that {@code source} has in the name of this file, if it contains the file. */
@@ -103,11 +213,32 @@ final class BackupTables {
                 .findFirst();
     }
 
-    /** Relocates the tables after their files have been copied to {@code target}. Idempotent, also on several nodes at once. */
-    static Restored restore(MirroredState state, String originalLocation, OpenStore target) {
+    /**
+     * Relocates the tables after their files have been copied to {@code target}. Idempotent, also on several nodes at once.
+     *
+     * @param omitted the result of {@link #copyIntact}
+     */
+    static Restored restore(
+            MirroredState state,
+            String originalLocation,
+            OpenStore target,
+            Map<String, String> omitted,
+            Consumer<Damage> onDamage) {
         TableBackups.Point point = point(state, originalLocation, target);
-        Map<String, TableBackups.Outcome> outcomes =
-                point.tables().isEmpty() ? Map.of() : TableBackups.load().restore(point, target.location());
+        point.tables().keySet().removeAll(omitted.keySet());
+        Map<String, TableBackups.Outcome> outcomes = new TreeMap<>(
+                point.tables().isEmpty() ? Map.of() : TableBackups.load().restore(point, target.location()));
+        omitted.forEach((name, reason) -> outcomes.put(name, new TableBackups.Unreadable(reason)));
+        outcomes.forEach((name, outcome) -> {
+            if (outcome instanceof TableBackups.Unreadable unreadable) {
+                onDamage.accept(
+                        new Damage(
+                                "table " + name,
+                                true,
+                                unreadable.reason()
+                                        + ". To rebuild a topic's table from the records that the topic still has, run freshet table resume --topic TOPIC"));
+            }
+        });
         Restored restored = new Restored(new ArrayList<>(), new ArrayList<>());
         state.catalog().startingWith(TABLE_ENTRY).forEach((entry, metadata) -> {
             TableBackups.Outcome outcome = outcomes.get(name(entry));

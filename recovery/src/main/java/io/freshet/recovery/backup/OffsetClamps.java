@@ -13,7 +13,12 @@ import io.freshet.storage.format.ObjectEncoder;
 import io.freshet.storage.format.ObjectFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -24,57 +29,106 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde;
 import org.apache.kafka.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * Moves groups back whose position is beyond the end of a restored partition, where they would skip new records. Brokers upload
+ * Moves groups back whose position is beyond the end of a restored partition, or ahead of the output of its transaction. Brokers upload
  * independently, so a point can have a commit but not the records that it covers. The corrections are ordinary coordinator records, in one
  * new segment for each partition of the coordinators' topics.
  *
  * @param records the commits of the objects with those segments
  */
 record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offsets) {
+    /** The offsets of the restored partitions. */
+    interface Bounds {
+        TopicsImage topics();
+
+        long startOffset(TopicImage topic, int partition);
+
+        /** {@link Long#MAX_VALUE} if there is no such partition. */
+        long endOffset(TopicImage topic, int partition);
+    }
+
     /** The positions in one partition of a coordinator's topic. */
     interface Positions {
         CoordinatorRecordSerde serde();
 
         /** Called for the records in order. */
-        void replay(RecordBatch batch, CoordinatorRecord replayed);
+        void replay(RecordBatch batch, long offset, CoordinatorRecord replayed);
 
-        default void endTransaction(long producerId, boolean isCommitted) {}
+        default void endTransaction(RecordBatch marker, boolean isCommitted) {}
 
-        /** Passes each position that is ahead of its partition to {@code sink}, in a fixed order, with the record that corrects it. */
-        void clamp(RestoredLogs logs, BiConsumer<ClampedOffset, CoordinatorRecord> sink);
+        default void endReplay() {}
+
+        /** Passes each position that is ahead to {@code sink}, in a fixed order, with the record that corrects it. */
+        void clamp(Bounds logs, BiConsumer<ClampedOffset, CoordinatorRecord> sink);
     }
 
-    /** Writes the objects, with IDs from {@code firstObjectId} on. Every call writes the same bytes. */
-    static OffsetClamps write(RestoredLogs logs, long firstObjectId, long timeMs) {
+    /**
+     * Writes the objects, with IDs from {@code firstObjectId} on. Every call writes the same bytes.
+     *
+     * @param earlierPoints visits earlier points, newest first, until the visitor returns true
+     */
+    static OffsetClamps write(
+            RestoredLogs logs,
+            CompleteTransactions transactions,
+            Consumer<Predicate<RestoredLogs>> earlierPoints,
+            long firstObjectId,
+            long timeMs) {
         OffsetClamps clamps = new OffsetClamps(new ArrayList<>(), new ArrayList<>());
+        BiFunction<RestoredLogs, Long, GroupPositions> groups = (point, streamId) -> replay(
+                point,
+                streamId,
+                new GroupPositions(transactions, logs.stream(streamId).leaderEpoch()));
+        Map<Long, GroupPositions> deferred = new TreeMap<>();
         for (long streamId : logs.streams(Topic.GROUP_METADATA_TOPIC_NAME)) {
-            clamps.clamp(logs, streamId, new GroupPositions(), firstObjectId, timeMs);
+            GroupPositions positions = groups.apply(logs, streamId);
+            if (positions.needsEarlierPoint()) {
+                deferred.put(streamId, positions);
+            } else {
+                clamps.clamp(logs, streamId, positions, firstObjectId, timeMs);
+            }
         }
+        if (!deferred.isEmpty()) {
+            earlierPoints.accept(earlier -> {
+                deferred.forEach((streamId, positions) -> {
+                    if (positions.needsEarlierPoint()) {
+                        positions.addEarlier(groups.apply(earlier, streamId));
+                    }
+                });
+                return deferred.values().stream().noneMatch(GroupPositions::needsEarlierPoint);
+            });
+        }
+        deferred.forEach((streamId, positions) -> clamps.clamp(logs, streamId, positions, firstObjectId, timeMs));
         for (long streamId : logs.streams(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
-            clamps.clamp(logs, streamId, new SharePositions(), firstObjectId, timeMs);
+            clamps.clamp(logs, streamId, replay(logs, streamId, new SharePositions()), firstObjectId, timeMs);
         }
         return clamps;
     }
 
-    private void clamp(RestoredLogs logs, long streamId, Positions positions, long firstObjectId, long timeMs) {
+    private static <T extends Positions> T replay(RestoredLogs logs, long streamId, T positions) {
         CoordinatorRecordSerde serde = positions.serde();
         logs.forEachBatch(streamId, batch -> {
             for (Record stored : batch) {
                 if (batch.isControlBatch()) {
-                    positions.endTransaction(
-                            batch.producerId(), ControlRecordType.parse(stored.key()) == ControlRecordType.COMMIT);
+                    positions.endTransaction(batch, ControlRecordType.parse(stored.key()) == ControlRecordType.COMMIT);
                     continue;
                 }
                 try {
-                    positions.replay(batch, serde.deserialize(stored.key(), stored.value()));
+                    positions.replay(batch, stored.offset(), serde.deserialize(stored.key(), stored.value()));
                 } catch (UnknownRecordTypeException e) {
                     // The coordinator skips it too.
                 }
             }
         });
+        positions.endReplay();
+        return positions;
+    }
+
+    private void clamp(RestoredLogs logs, long streamId, Positions positions, long firstObjectId, long timeMs) {
+        CoordinatorRecordSerde serde = positions.serde();
         List<SimpleRecord> corrections = new ArrayList<>();
         positions.clamp(logs, (offset, correction) -> {
             offsets.add(offset);

@@ -6,17 +6,24 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
 import io.freshet.storage.SegmentCheckpoint;
+import io.freshet.storage.StateBlock;
 import io.freshet.storage.format.BlockEntry;
+import io.freshet.storage.format.BlockHeader;
 import io.freshet.storage.format.ObjectFormat;
+import io.freshet.storage.format.ObjectParts;
 import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.storage.inspect.ObjectInspector;
 import io.freshet.storage.inspect.ObjectLayout;
 import io.freshet.storage.inspect.ObjectName;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,24 +31,30 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
 /** Reads the partitions of a point from the objects that were restored. Used by one thread, which delegates the reads. */
-final class RestoredLogs {
+final class RestoredLogs implements OffsetClamps.Bounds {
     private static final int PAGE = 1000;
 
     private final MirroredState state;
     private final OpenStore store;
     private final ParallelReads reads;
-    private final SalvagedPoint salvaged;
+    private final UnaryOperator<StreamSegment> current;
 
-    RestoredLogs(MirroredState state, OpenStore store, ParallelReads reads, SalvagedPoint salvaged) {
-        this.salvaged = salvaged;
+    /** @param current maps a segment of the point to its replacement, if it has one */
+    RestoredLogs(MirroredState state, OpenStore store, ParallelReads reads, UnaryOperator<StreamSegment> current) {
+        this.current = current;
         this.state = state;
         this.store = store;
         this.reads = reads;
@@ -51,7 +64,8 @@ final class RestoredLogs {
         return store;
     }
 
-    TopicsImage topics() {
+    @Override
+    public TopicsImage topics() {
         return state.image().topics();
     }
 
@@ -67,10 +81,20 @@ final class RestoredLogs {
                         .toList();
     }
 
-    /** {@link Long#MAX_VALUE} if there is no such partition. */
-    long endOffset(TopicImage topic, int partition) {
+    @Override
+    public long endOffset(TopicImage topic, int partition) {
         OptionalLong streamId = state.manifests().streamId(topic.id(), partition);
         return streamId.isEmpty() ? Long.MAX_VALUE : state.endOffset(streamId.getAsLong());
+    }
+
+    @Override
+    public long startOffset(TopicImage topic, int partition) {
+        return stream(state.manifests().streamId(topic.id(), partition).orElseThrow())
+                .startOffset();
+    }
+
+    StreamState stream(long streamId) {
+        return state.manifests().stream(streamId).orElseThrow();
     }
 
     Map<String, Long> endOffsets() {
@@ -83,31 +107,90 @@ final class RestoredLogs {
 
     /** The partitions whose last segment ends inside a transaction. */
     List<String> withOpenTransactions() {
-        Map<Long, List<StreamSegment>> byObject = topics().topicsByName().keySet().stream()
-                .flatMap(topic -> streams(topic).stream())
+        Set<String> partitions = new TreeSet<>();
+        forEachLastCheckpoint(
+                (streamId, last) -> ProducerSnapshots.openTransactions(last.producerState()), (streamId, open) -> {
+                    if (open > 0) {
+                        state.manifests()
+                                .partition(streamId)
+                                .ifPresent(partition -> partitions.add(partition.toString()));
+                    }
+                });
+        return List.copyOf(partitions);
+    }
+
+    /** Visits each partition's stream with the snapshots that make up its producer state, newest first. */
+    void forEachProducerState(BiConsumer<Long, List<byte[]>> visitor) {
+        forEachLastCheckpoint(this::producerState, visitor);
+        reads.forEach(
+                allStreams().filter(streamId -> lastSegment(streamId).isEmpty()).toList(),
+                streamId -> Map.entry(streamId, trimmedState(streamId)),
+                found -> visitor.accept(found.getKey(), found.getValue()));
+    }
+
+    Stream<Long> allStreams() {
+        return topics().topicsByName().keySet().stream().flatMap(topic -> streams(topic).stream());
+    }
+
+    private <T> void forEachLastCheckpoint(BiFunction<Long, SegmentCheckpoint, T> read, BiConsumer<Long, T> visitor) {
+        Map<Long, List<StreamSegment>> byObject = allStreams()
                 .flatMap(streamId -> lastSegment(streamId).stream())
                 .collect(Collectors.groupingBy(StreamSegment::objectId));
-        Set<String> partitions = new TreeSet<>();
         reads.forEach(
                 List.copyOf(byObject.values()),
                 segments -> {
                     ObjectLayout layout = layout(segments.get(0));
                     return segments.stream()
-                            .filter(last -> ProducerSnapshots.openTransactions(
-                                            checkpoint(layout, last).producerState())
-                                    > 0)
-                            .toList();
+                            .collect(Collectors.toMap(
+                                    StreamSegment::streamId,
+                                    last -> read.apply(last.streamId(), checkpoint(layout, last))));
                 },
-                open -> open.forEach(last -> state.manifests()
-                        .partition(last.streamId())
-                        .ifPresent(partition -> partitions.add(partition.toString()))));
-        return List.copyOf(partitions);
+                found -> found.forEach(visitor));
+    }
+
+    private List<byte[]> producerState(long streamId, SegmentCheckpoint last) {
+        List<byte[]> snapshots = new ArrayList<>(List.of(last.producerState()));
+        long endOffset = last.stateBlocks().isEmpty() ? 0 : last.endOffset();
+        while (endOffset > 0) {
+            long wanted = endOffset;
+            StateBlock.Stored block = stateBlock(last, wanted)
+                    .or(() -> segmentBefore(streamId, wanted).flatMap(row -> stateBlock(checkpoint(row), wanted)))
+                    .orElse(null);
+            if (block == null) {
+                snapshots.addAll(trimmedState(streamId));
+                break;
+            }
+            ObjectBytes object = store.bytes(ObjectKeys.dataKey(block.objectId()), block.endPosition());
+            snapshots.add(ObjectParts.stateBlock(block, object.read(block.position(), block.sizeBytes()))
+                    .bytes());
+            endOffset = block.baseOffset();
+        }
+        return snapshots;
+    }
+
+    private static Optional<StateBlock.Stored> stateBlock(SegmentCheckpoint checkpoint, long endOffset) {
+        return checkpoint.stateBlocks().stream()
+                .filter(block -> block.endOffset() == endOffset)
+                .map(StateBlock.Stored.class::cast)
+                .findFirst();
+    }
+
+    private List<byte[]> trimmedState(long streamId) {
+        long endOffset = stream(streamId).endOffset();
+        return endOffset == 0
+                ? List.of()
+                : RestoredCheckpoints.producerState(store, ObjectKeys.checkpointKey(streamId, endOffset));
     }
 
     Optional<StreamSegment> lastSegment(long streamId) {
-        return state.manifests().segments(streamId, Math.max(0, state.endOffset(streamId) - 1), 1).stream()
+        return segmentBefore(streamId, state.endOffset(streamId));
+    }
+
+    private Optional<StreamSegment> segmentBefore(long streamId, long offset) {
+        return state.manifests().segments(streamId, Math.max(0, offset - 1), 1).stream()
+                .filter(row -> row.startOffset() < offset)
                 .findFirst()
-                .map(salvaged::current);
+                .map(current);
     }
 
     SegmentCheckpoint checkpoint(StreamSegment segment) {
@@ -128,20 +211,35 @@ final class RestoredLogs {
         List<StreamSegment> page = state.manifests().segments(streamId, 0, PAGE);
         while (!page.isEmpty()) {
             reads.forEach(
-                    page,
-                    row -> blocks(salvaged.current(row)),
-                    blocks -> blocks.forEach(block -> block.visit(visitor)));
+                    page, row -> blocks(current.apply(row)), blocks -> blocks.forEach(block -> block.visit(visitor)));
             page = state.manifests()
                     .segments(streamId, page.get(page.size() - 1).endOffset(), PAGE);
         }
     }
 
+    /** Searches a stream from its end. */
+    Optional<RecordBatch> lastBatch(long streamId, Predicate<RecordBatch> filter) {
+        Deque<RecordBatch> found = new ArrayDeque<>();
+        Optional<StreamSegment> row = lastSegment(streamId);
+        while (row.isPresent() && found.isEmpty()) {
+            List<Block> blocks = blocks(row.get());
+            for (int i = blocks.size() - 1; i >= 0 && found.isEmpty(); i--) {
+                blocks.get(i).visit(found::add);
+                found.removeIf(filter.negate());
+            }
+            row = segmentBefore(streamId, row.get().startOffset());
+        }
+        return Optional.ofNullable(found.peekLast());
+    }
+
     private record Block(StreamSegment row, ObjectBytes object, BlockEntry entry) {
         void visit(Consumer<RecordBatch> visitor) {
-            ByteBuffer bytes = object.read(entry.position() + ObjectFormat.BLOCK_HEADER_BYTES, entry.dataBytes());
+            ByteBuffer block = object.read(entry.position(), entry.sizeBytes());
+            BlockHeader.verify(row.objectId(), 0, entry, block);
+            ByteBuffer bytes = block.slice(ObjectFormat.BLOCK_HEADER_BYTES, entry.dataBytes());
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 if (batch.nextOffset() > row.startOffset() && batch.baseOffset() < row.endOffset()) {
-                    batch.ensureValid();
+
                     visitor.accept(batch);
                 }
             }

@@ -32,7 +32,7 @@ final class SharePositions implements OffsetClamps.Positions {
     }
 
     @Override
-    public void replay(RecordBatch batch, CoordinatorRecord replayed) {
+    public void replay(RecordBatch batch, long offset, CoordinatorRecord replayed) {
         ApiMessageAndVersion value = replayed.value();
         if (replayed.key() instanceof ShareSnapshotKey key) {
             states.remove(key);
@@ -56,7 +56,7 @@ final class SharePositions implements OffsetClamps.Positions {
     }
 
     @Override
-    public void clamp(RestoredLogs logs, BiConsumer<ClampedOffset, CoordinatorRecord> sink) {
+    public void clamp(OffsetClamps.Bounds logs, BiConsumer<ClampedOffset, CoordinatorRecord> sink) {
         states.forEach((key, state) -> {
             TopicImage topic = logs.topics().getTopic(key.topicId());
             long from = Math.max(state.startOffset(), reached.getOrDefault(key, 0L));

@@ -5,7 +5,6 @@ import io.freshet.common.runtime.OnDemandLibraries;
 import io.freshet.objectstore.ObjectStore;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 
@@ -16,6 +15,8 @@ import java.util.function.BiConsumer;
 public interface TableBackups {
     /** The prefix of the keys of all table files. */
     String PREFIX = "tables/";
+
+    long UNKNOWN_SIZE = -1;
 
     static TableBackups load() {
         return OnDemandLibraries.load(TableBackups.class, "back up or restore tables");
@@ -50,11 +51,14 @@ public interface TableBackups {
     record Unreadable(String reason) implements Outcome {}
 
     /**
-     * The keys of the files that {@link #restore} needs for this point, by table.
+     * The keys of the files that {@link #restore} needs for this point, by table, each with its size or {@link #UNKNOWN_SIZE}.
      *
      * @param onUnreadable is called with the name and the reason for each table that is left out because a file is missing or damaged
      */
-    Map<String, Set<String>> keys(Point point, BiConsumer<String, String> onUnreadable);
+    Map<String, Map<String, Long>> keys(Point point, BiConsumer<String, String> onUnreadable);
+
+    /** False for a Parquet file that is missing, cannot be parsed, or fails the checksum of a page. */
+    boolean isIntact(Point point, String key);
 
     /** Writes metadata and position deletes that refer to {@code location}, where the point's store is now. Idempotent. */
     Map<String, Outcome> restore(Point point, String location);

@@ -29,12 +29,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -272,9 +272,38 @@ class TableBackupsTest {
         assertThat(unreadable.values()).singleElement().asString().contains("orders", "does not exist");
     }
 
+    @Test
+    void theSizesAndChecksumsOfFilesRevealDamage() throws IOException {
+        Cluster original = new Cluster("original", Map.of());
+        original.publish(0);
+        Point point = original.point(original.store, 5);
+        Map<String, Long> sizes = new HashMap<>();
+        backups.keys(point, (table, reason) -> fail(reason)).values().forEach(sizes::putAll);
+        assertThat(sizes.keySet())
+                .anyMatch(key -> key.endsWith(".parquet"))
+                .allMatch(key -> backups.isIntact(point, key));
+
+        for (String key : sizes.keySet()) {
+            Path file = original.bucket.resolve(key);
+            byte[] bytes = Files.readAllBytes(file);
+            if (key.endsWith(".avro")) {
+                Files.write(file, Arrays.copyOf(bytes, bytes.length - 20));
+                List<String> reasons = new ArrayList<>();
+                new IcebergBackups().keys(point, (table, reason) -> reasons.add(reason));
+                assertThat(reasons).singleElement().asString().contains(key + " is truncated");
+            } else if (key.endsWith(".parquet")) {
+                assertThat(sizes).containsEntry(key, (long) bytes.length);
+                bytes[40] ^= 1;
+                Files.write(file, bytes);
+                assertThat(backups.isIntact(point, key)).as(key).isFalse();
+            }
+            Files.write(file, bytes);
+        }
+    }
+
     private List<String> keys(Point point) {
         return backups.keys(point, (table, reason) -> fail(reason)).values().stream()
-                .flatMap(Set::stream)
+                .flatMap(files -> files.keySet().stream())
                 .distinct()
                 .toList();
     }

@@ -2,17 +2,21 @@
 package io.freshet.tables.engine.backup;
 
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
-import org.apache.avro.file.DataFileStream;
+import org.apache.avro.file.DataFileConstants;
+import org.apache.avro.file.DataFileReader;
 import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.file.SeekableByteArrayInput;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
@@ -25,8 +29,23 @@ record AvroFile(Schema schema, Map<String, byte[]> header, List<GenericRecord> r
     private static final int DELETED = 2;
 
     static AvroFile read(InputFile file) throws IOException {
-        try (InputStream bytes = file.newStream();
-                DataFileStream<GenericRecord> in = new DataFileStream<>(bytes, new GenericDatumReader<>())) {
+        byte[] bytes;
+        try (InputStream stored = file.newStream()) {
+            bytes = stored.readAllBytes();
+        }
+        try (DataFileReader<GenericRecord> in =
+                new DataFileReader<>(new SeekableByteArrayInput(bytes), new GenericDatumReader<>())) {
+            // Avro ignores an incomplete block. Each complete one ends with the marker that also ends the header.
+            int headerEnd = (int) in.previousSync();
+            if (!Arrays.equals(
+                    bytes,
+                    headerEnd - DataFileConstants.SYNC_SIZE,
+                    headerEnd,
+                    bytes,
+                    bytes.length - DataFileConstants.SYNC_SIZE,
+                    bytes.length)) {
+                throw new EOFException(file.location() + " is truncated");
+            }
             Map<String, byte[]> header = new TreeMap<>();
             in.getMetaKeys().stream()
                     .filter(key -> !DataFileWriter.isReservedMeta(key))

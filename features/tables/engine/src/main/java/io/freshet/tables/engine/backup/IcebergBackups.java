@@ -12,6 +12,7 @@ import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.store.StoreFiles;
 import io.freshet.tables.engine.store.TableDirectory;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,9 +25,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.iceberg.exceptions.NotFoundException;
+import org.apache.iceberg.io.InputFile;
 
 /** Named in {@code META-INF/services}. Table files never change, so a point reads only those that the previous point did not have. */
 public final class IcebergBackups implements TableBackups {
@@ -37,16 +38,28 @@ public final class IcebergBackups implements TableBackups {
     private record Position(String topicId, Optional<StreamHead> head) {}
 
     /** @param keys by the location of their manifest; the empty string for those in no manifest */
-    private record Known(Position position, boolean isCurrent, Map<String, List<String>> keys) {}
+    private record Known(Position position, boolean isCurrent, Map<String, Map<String, Long>> keys) {}
 
     @Override
-    public synchronized Map<String, Set<String>> keys(Point point, BiConsumer<String, String> onUnreadable) {
+    public synchronized Map<String, Map<String, Long>> keys(Point point, BiConsumer<String, String> onUnreadable) {
         return withLibraries(() -> findKeys(point, onUnreadable));
     }
 
     @Override
     public Map<String, Outcome> restore(Point point, String location) {
         return withLibraries(() -> relocate(point, location));
+    }
+
+    @Override
+    public boolean isIntact(Point point, String key) {
+        try {
+            return !key.endsWith(".parquet")
+                    || ParquetPages.areIntact(
+                            new StoreFiles(point.store(), point.location()).newInputFile(point.location() + "/" + key));
+        } catch (IOException | RuntimeException e) {
+            damage(e);
+            return false;
+        }
     }
 
     /** Iceberg and Hadoop find some of their classes through the context class loader. */
@@ -61,13 +74,13 @@ public final class IcebergBackups implements TableBackups {
         }
     }
 
-    private Map<String, Set<String>> findKeys(Point point, BiConsumer<String, String> onUnreadable) {
+    private Map<String, Map<String, Long>> findKeys(Point point, BiConsumer<String, String> onUnreadable) {
         StoreFiles files = new StoreFiles(point.store(), point.location());
-        Map<String, List<String>> manifests = new HashMap<>();
+        Map<String, Map<String, Long>> manifests = new HashMap<>();
         tables.values().forEach(table -> manifests.putAll(table.keys));
         Map<String, Known> found = new HashMap<>();
         Map<String, Position> positions = new HashMap<>();
-        Map<String, Set<String>> keys = new TreeMap<>();
+        Map<String, Map<String, Long>> keys = new TreeMap<>();
         point.tables().forEach((name, metadata) -> {
             Predicate<StreamHead> fits = fits(point, name, positions);
             Known table = tables.get(metadata);
@@ -83,17 +96,19 @@ public final class IcebergBackups implements TableBackups {
             }
             found.put(metadata, table);
             positions.put(name, table.position);
-            keys.put(name, table.keys.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
+            Map<String, Long> sizes = new HashMap<>();
+            table.keys.values().forEach(sizes::putAll);
+            keys.put(name, sizes);
         });
         tables = found;
         return keys;
     }
 
     private static Known read(
-            StoreFiles files, String metadata, Predicate<StreamHead> fits, Map<String, List<String>> manifests)
+            StoreFiles files, String metadata, Predicate<StreamHead> fits, Map<String, Map<String, Long>> manifests)
             throws IOException {
         KeptSnapshots kept = KeptSnapshots.read(files, metadata, fits);
-        Map<String, List<String>> keys = new HashMap<>();
+        Map<String, Map<String, Long>> keys = new HashMap<>();
         List<String> others = new ArrayList<>(List.of(metadata));
         for (ObjectNode snapshot : kept.snapshots()) {
             String list = snapshot.path("manifest-list").asText();
@@ -101,9 +116,10 @@ public final class IcebergBackups implements TableBackups {
             for (GenericRecord manifest :
                     AvroFile.read(files.newInputFile(list)).rows()) {
                 String path = manifest.get("manifest_path").toString();
-                List<String> known = manifests.get(path);
-                keys.put(path, known == null ? keysInManifest(files, path) : known);
-                others.add(path);
+                Map<String, Long> known = manifests.get(path);
+                keys.put(
+                        path,
+                        known == null ? keysInManifest(files, path, (long) manifest.get("manifest_length")) : known);
             }
             // Orphan removal deletes these when they are no longer needed.
             KeptSnapshots.SUMMARY_FILES.stream()
@@ -112,20 +128,30 @@ public final class IcebergBackups implements TableBackups {
                             && files.newInputFile(file).exists())
                     .forEach(others::add);
         }
-        keys.put("", keys(files, others.stream()));
+        keys.put(
+                "",
+                others.stream()
+                        .flatMap(file -> key(files, file).stream())
+                        .distinct()
+                        .collect(Collectors.toMap(key -> key, key -> UNKNOWN_SIZE)));
         return new Known(new Position(kept.topicId(), kept.head()), !kept.isRolledBack(), keys);
     }
 
-    private static List<String> keysInManifest(StoreFiles files, String manifest) throws IOException {
-        return keys(
-                files,
-                AvroFile.read(files.newInputFile(manifest)).rows().stream()
-                        .filter(AvroFile::isLive)
-                        .map(entry -> AvroFile.file(entry).get("file_path").toString()));
-    }
-
-    private static List<String> keys(StoreFiles files, Stream<String> locations) {
-        return locations.flatMap(file -> key(files, file).stream()).toList();
+    /** The manifest itself, and its live files. */
+    private static Map<String, Long> keysInManifest(StoreFiles files, String manifest, long sizeBytes)
+            throws IOException {
+        InputFile input = files.newInputFile(manifest);
+        if (input.getLength() < sizeBytes) {
+            throw new EOFException(manifest + " is truncated");
+        }
+        Map<String, Long> sizes = new HashMap<>();
+        key(files, manifest).ifPresent(key -> sizes.put(key, input.getLength()));
+        AvroFile.read(input).rows().stream()
+                .filter(AvroFile::isLive)
+                .map(AvroFile::file)
+                .forEach(file -> key(files, file.get("file_path").toString())
+                        .ifPresent(key -> sizes.put(key, (Long) file.get("file_size_in_bytes"))));
+        return sizes;
     }
 
     /** Empty for a file that is not among the tables of the store. */
