@@ -185,6 +185,13 @@ groups:
         annotations:
           summary: "The backup of {{ $labels.instance }} is more than 15 minutes old"
           description: Check the log of the backup process. If it reports that the cluster's store lacks objects, check the bucket's lifecycle rules at once.
+      - alert: FreshetBackupDamaged
+        expr: freshet_backup_damaged_objects{scope!="older_points"} > 0
+        for: 5m
+        labels: {severity: warning, check: backup}
+        annotations:
+          summary: "The backup of {{ $labels.instance }} has found missing or damaged objects"
+          description: Check the log of the backup process, and run freshet storage backup --verify.
       - alert: FreshetBackupDown
         expr: group without (instance, pod) (last_over_time(freshet_backup_age_seconds[7d]) or last_over_time(up{job="freshet-backup"}[7d])) unless group without (instance, pod) (freshet_backup_age_seconds)
         for: 10m

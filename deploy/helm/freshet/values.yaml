@@ -191,6 +191,7 @@ backup:
   keep: 7d
   # A Secret like storage.existingSecret, or a ServiceAccount with a cloud identity. Either must allow reading storage.uri and writing
   # backup.uri. The nodes' credentials are not used, because they should have no access to the backup.
+  # For profile=backup in the URI, the Secret can also have AWS_SHARED_CREDENTIALS_FILE, or the other clouds' keys with the suffix _BACKUP.
   existingSecret: ""
   serviceAccountName: ""
   resources:

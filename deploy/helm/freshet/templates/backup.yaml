@@ -37,7 +37,7 @@ spec:
             - {name: FRESHET_LOG_FORMAT, value: {{ .Values.logFormat }}}
             - {name: KAFKA_HEAP_OPTS, value: "-XX:MaxRAMPercentage=50"}
             {{- with $backup.existingSecret }}
-            {{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "GOOGLE_APPLICATION_CREDENTIALS" "AZURE_STORAGE_KEY" "AZURE_STORAGE_SAS_TOKEN" }}
+            {{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "GOOGLE_APPLICATION_CREDENTIALS" "AZURE_STORAGE_KEY" "AZURE_STORAGE_SAS_TOKEN" "AWS_SHARED_CREDENTIALS_FILE" "GOOGLE_APPLICATION_CREDENTIALS_BACKUP" "AZURE_STORAGE_KEY_BACKUP" "AZURE_STORAGE_SAS_TOKEN_BACKUP" }}
             - {name: {{ $key }}, valueFrom: {secretKeyRef: {name: {{ quote $backup.existingSecret }}, key: {{ $key }}, optional: true}}}
             {{- end }}
             {{- end }}

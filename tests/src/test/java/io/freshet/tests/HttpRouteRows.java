@@ -77,7 +77,7 @@ final class HttpRouteRows {
             get("/api/storage/segments", permitted(200)),
             get("/api/storage/objects", permitted(200)),
             get("/api/storage/damaged", permitted(200)),
-            send("POST", "/api/storage/audit", "{}", permitted(200)),
+            send("POST", "/api/storage/audit", "{}", superUser(200)),
             send("POST", "/api/storage/repairs", "{}", superUser(400)),
             send("POST", "/api/storage/repairs/ids", "{}", superUser(200)),
             send("POST", "/api/storage/restores", "{}", superUser(400)),

@@ -153,8 +153,8 @@ final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
     }
 
     @Override
-    public RepairRoutes.Rewritten auditMetadata() {
-        return request("/api/storage/audit", Map.of(), RepairRoutes.Rewritten.class);
+    public RepairRoutes.Audit auditMetadata() {
+        return request("/api/storage/audit", Map.of(), RepairRoutes.Audit.class);
     }
 
     @Override

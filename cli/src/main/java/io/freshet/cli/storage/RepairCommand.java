@@ -9,6 +9,7 @@ import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.backup.Backup;
 import io.freshet.recovery.repair.Repair;
 import io.freshet.server.inspect.StorageResponses;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +92,12 @@ final class RepairCommand implements Callable<Integer> {
             return new Repair(
                             node,
                             store,
-                            new Repair.Options(Optional.ofNullable(backup), acceptLoss, deep, scratch.path()))
+                            new Repair.Options(
+                                    Optional.ofNullable(backup),
+                                    backup == null ? Map.of() : Backup.tableFiles(backup),
+                                    acceptLoss,
+                                    deep,
+                                    scratch.path()))
                     .run(overview.clusterId(), all -> all.forEach(lost -> print.progress("Discarding " + lost)));
         }
     }
@@ -101,7 +107,7 @@ final class RepairCommand implements Callable<Integer> {
                 .forEach(object -> print.text(
                         "%s: %s%s",
                         object.key(), object.damage(), object.copiedBack() ? "; copied back from the backup" : ""));
-        report.lost().forEach(lost -> print.text("%s %s", report.repaired() ? "Lost" : "Unreadable", lost));
+        report.lost().forEach(lost -> print.text("%s %s", acceptLoss ? "Lost" : "Unreadable", lost));
         if (report.lost().stream().anyMatch(lost -> lost.partition().startsWith("__"))) {
             print.text(
                     "Groups and transactional producers lose this state when their coordinator next moves or restarts."
@@ -114,13 +120,18 @@ final class RepairCommand implements Callable<Integer> {
         if (report.objects().isEmpty()) {
             print.text(
                     deep
-                            ? "All data objects are intact."
+                            ? "All objects are intact."
                             : "No damage was found. --deep also verifies the contents of all objects.");
         } else if (report.repaired()) {
             print.text(
                     report.lost().isEmpty()
                             ? "Repaired. No record was lost."
                             : "Repaired. Readers skip the lost offsets.");
+        } else if (!report.damagedTables().isEmpty()
+                && (acceptLoss || report.lost().isEmpty())) {
+            print.text(
+                    "These tables remain damaged: %s. Copy their files back with --from BACKUP or from elsewhere, or follow \"Lost files\" in docs/operations/tables.md.",
+                    String.join(", ", report.damagedTables()));
         } else if (report.lost().isEmpty()) {
             print.text("All their records are intact, so --accept-loss repairs them without a loss.");
         } else {

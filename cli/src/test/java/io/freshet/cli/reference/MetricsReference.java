@@ -105,13 +105,19 @@ final class MetricsReference {
             part.metrics().forEach(meter -> row(text, meter.name(), meter.labels(), meter.description()));
         }
         text.append(
-                "\n### Backup\n\nThe [backup process](../operations/backup.md#monitoring) serves this metric, not a node.\n");
+                "\n### Backup\n\nThe [backup process](../operations/backup.md#monitoring) serves these metrics, not a node.\n");
         text.append("\n| Metric | Labels | Description |\n|---|---|---|\n");
         row(
                 text,
                 "freshet_backup_age_seconds",
                 "",
-                "Time since the newest point, or since an idle cluster was verified to be unchanged. `+Inf` until there is a point");
+                "Time since the newest point, or since an idle cluster was verified to be unchanged. `+Inf` if there is no point, or if the newest one is damaged");
+        row(text, "freshet_backup_size_bytes", "", "Size of all objects in the backup");
+        row(
+                text,
+                "freshet_backup_damaged_objects",
+                "scope",
+                "Objects known to be missing or damaged in the `source`, the `newest_point` or `older_points`");
         return text.toString();
     }
 

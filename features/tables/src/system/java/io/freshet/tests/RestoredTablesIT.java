@@ -9,6 +9,8 @@ import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -208,6 +210,48 @@ class RestoredTablesIT {
         }
         assertThat(fixture.restore("flipped").failure())
                 .contains("table topics.intact", ".parquet is missing or damaged");
+    }
+
+    @Test
+    @LongRun
+    void aRepairCopiesTableFilesBackAndATableWithoutACopyCanBeDropped() throws Exception {
+        try (EmbeddedServer server = fixture.start("original")) {
+            TableServer tables = new TableServer(server);
+            tables.createTopic("clicks");
+            tables.produce("clicks", "a=1");
+            tables.awaitRows("topics.clicks", "a=1");
+        }
+        fixture.backup().success();
+        Path files = directory.resolve("original-store/tables");
+        for (String key : fixture.files("backup/tables").keySet()) {
+            byte[] bytes = Files.readAllBytes(files.resolve(key));
+            bytes[0] ^= 1;
+            Files.write(files.resolve(key), bytes);
+        }
+        try (EmbeddedServer server = fixture.start("original")) {
+            TableServer tables = new TableServer(server);
+            assertThat(fixture.run("repair", "--http", server.http(), "--accept-loss")
+                            .failure())
+                    .contains("remain damaged: topics.clicks");
+            assertThat(fixture.run("repair", "--http", server.http(), "--deep", "--from", fixture.uri("backup"))
+                            .success())
+                    .contains(".json: ", ".avro: ", ".parquet: ");
+            tables.produce("clicks", "b=2");
+            tables.awaitRows("topics.clicks", "a=1", "b=2");
+        }
+        for (String key : fixture.files("original-store/tables").keySet()) {
+            Files.delete(files.resolve(key));
+        }
+        try (EmbeddedServer server = fixture.start("original")) {
+            HttpURLConnection drop = (HttpURLConnection)
+                    URI.create("http://" + server.http() + "/iceberg/v1/namespaces/topics/tables/clicks")
+                            .toURL()
+                            .openConnection();
+            drop.setRequestMethod("DELETE");
+            assertThat(drop.getResponseCode()).isEqualTo(204);
+            new TableServer(server).awaitRows("topics.clicks", "a=1", "b=2");
+            fixture.run("repair", "--http", server.http(), "--deep").success();
+        }
     }
 
     @Test

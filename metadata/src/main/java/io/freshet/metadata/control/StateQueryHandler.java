@@ -88,7 +88,7 @@ final class StateQueryHandler {
         } catch (RejectedExecutionException e) {
             reads.close();
             throw new FreshetException(
-                    ErrorKind.THROTTLED, "Too many queries are queued for this node's manifest store; retry later", e);
+                    ErrorKind.UNAVAILABLE, "This node's manifest store is busy or shutting down; retry", e);
         }
         return response;
     }

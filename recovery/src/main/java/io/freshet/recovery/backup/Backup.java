@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,12 @@ public final class Backup implements AutoCloseable {
                 .isEmpty()) {
             throw invalid(store.describe() + " is not a backup of cluster " + clusterId + "; check --from");
         }
+    }
+
+    /** What the table files of the newest point contained when they were copied, by key. */
+    public static Map<String, CheckedRead.Content> tableFiles(OpenStore backup) {
+        NavigableSet<Long> points = BackupPoints.numbers(backup);
+        return points.isEmpty() ? Map.of() : BackupTables.contents(points.last(), backup, damage -> {});
     }
 
     /** @param scratch a directory for a copy of the metadata */

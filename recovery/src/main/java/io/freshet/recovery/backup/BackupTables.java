@@ -114,7 +114,7 @@ final class BackupTables {
         unused.forEach(key -> tableOf(point, key)
                 .ifPresent(name ->
                         omitted.putIfAbsent(name, key + " is missing, or the file that refers to it is damaged")));
-        Map<String, Content> contents = contents(opened.point(), backup, onDamage);
+        Map<String, Content> contents = contents(opened.point().number(), backup, onDamage);
         List<String> damaged = new ArrayList<>();
         reads.forEach(
                 items(tables),
@@ -137,8 +137,8 @@ final class BackupTables {
     }
 
     /** What the table files contained when they were copied. Release 0.4.0 did not record that. */
-    private static Map<String, Content> contents(BackupPoint point, OpenStore backup, Consumer<Damage> onDamage) {
-        Optional<String> key = BackupPoints.read(backup, point.number())
+    static Map<String, Content> contents(long pointNumber, OpenStore backup, Consumer<Damage> onDamage) {
+        Optional<String> key = BackupPoints.read(backup, pointNumber)
                 .map(BackupPoints.Stored::lists)
                 .map(lists -> lists.get(TableBackups.PREFIX));
         Optional<ObjectLists.Document> list =

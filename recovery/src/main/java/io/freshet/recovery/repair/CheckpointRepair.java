@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery.repair;
 
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.recovery.CheckedRead;
 import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
 import io.freshet.server.quorum.ObjectMirrorStore;
-import io.freshet.storage.format.ObjectIndex;
-import io.freshet.storage.stream.TrimCheckpoints;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,30 +29,16 @@ final class CheckpointRepair {
     }
 
     private static Optional<Repair.DamagedObject> repair(OpenStore store, String key, Repair.Options options) {
+        ObjectCopier.Item item = ObjectCopier.Item.of(key);
         if (ObjectKeys.checkpoint(key).isEmpty()
-                || intact(store, key).isPresent()
+                || CheckedRead.verify(store, item).isPresent()
                 || store.stat(key).isEmpty()) {
             return Optional.empty();
         }
-        Optional<ByteBuffer> copy = options.backup().flatMap(backup -> intact(backup, key));
-        if (copy.isPresent()) {
-            store.await(store.writable().put(key, List.of(copy.get())));
-        } else if (options.acceptsLoss()) {
+        boolean isCopied = options.copyBack(item, store);
+        if (!isCopied && options.acceptsLoss()) {
             store.await(new ObjectMirrorStore(store.writable()).delete(List.of(key)));
         }
-        return Optional.of(new Repair.DamagedObject(key, "the producer state is damaged", copy.isPresent()));
-    }
-
-    private static Optional<ByteBuffer> intact(OpenStore store, String key) {
-        try {
-            ByteBuffer bytes = ByteBuffer.wrap(store.await(new ObjectMirrorStore(store.writable()).read(key)));
-            ObjectIndex.verify(TrimCheckpoints.OBJECT_ID, bytes.duplicate());
-            return Optional.of(bytes);
-        } catch (FreshetException e) {
-            if (e.kind() != ErrorKind.MISSING && e.kind() != ErrorKind.CORRUPT) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Optional.of(new Repair.DamagedObject(key, "the producer state is damaged", isCopied));
     }
 }

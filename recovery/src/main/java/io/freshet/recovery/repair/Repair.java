@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.recovery.CheckedRead;
 import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
@@ -35,8 +36,26 @@ public final class Repair {
     private final OpenStore store;
     private final Options options;
 
-    /** @param deep whether to read all objects, and not only those that brokers have reported */
-    public record Options(Optional<OpenStore> backup, boolean acceptsLoss, boolean deep, Path scratch) {}
+    /**
+     * @param tableFiles what the backup has recorded about the contents of table files, by key
+     * @param deep whether to read all objects, and not only those that brokers have reported
+     */
+    public record Options(
+            Optional<OpenStore> backup,
+            Map<String, CheckedRead.Content> tableFiles,
+            boolean acceptsLoss,
+            boolean deep,
+            Path scratch) {
+        /** Returns whether the backup had an intact copy. */
+        boolean copyBack(ObjectCopier.Item item, OpenStore store) {
+            try (ParallelReads threads = new ParallelReads(1)) {
+                return backup.filter(from -> new ObjectCopier(from, store, threads)
+                                .copy(List.of(item), (key, sizeBytes) -> {})
+                                .isEmpty())
+                        .isPresent();
+            }
+        }
+    }
 
     public record DamagedObject(String key, String damage, boolean copiedBack) {}
 
@@ -44,9 +63,11 @@ public final class Repair {
      * The fields of {@code freshet storage repair --output json}.
      *
      * @param lost the offsets that are gone if {@code repaired}, and otherwise those that accepting the loss would remove
+     * @param damagedTables those that still lack a file
      * @param repaired whether no known damage remains
      */
-    public record Report(List<DamagedObject> objects, List<LostRecords> lost, boolean repaired) {}
+    public record Report(
+            List<DamagedObject> objects, List<LostRecords> lost, List<String> damagedTables, boolean repaired) {}
 
     public Repair(RepairedCluster cluster, OpenStore store, Options options) {
         this.cluster = cluster;
@@ -57,8 +78,8 @@ public final class Repair {
     /** @param beforeLoss receives the offsets before any is removed, so that an interrupted repair has reported them */
     public Report run(String clusterId, Consumer<List<LostRecords>> beforeLoss) {
         List<DamagedObject> all = new ArrayList<>();
-        cluster.auditMetadata()
-                .damage()
+        RepairRoutes.Audit audit = cluster.auditMetadata();
+        audit.rewritten()
                 .forEach((key, damage) ->
                         all.add(new DamagedObject(key, damage + "; written again from the metadata", false)));
         if (!OwnerObject.read(store.writable()).clusterId().equals(Optional.of(clusterId))) {
@@ -68,13 +89,14 @@ public final class Repair {
                             + "; check that it is mounted here, or specify it with --bucket");
         }
         List<DamagedObject> checkpoints = options.deep ? CheckpointRepair.run(store, options) : List.of();
-        boolean areCheckpointsIntact =
-                options.acceptsLoss || checkpoints.stream().allMatch(DamagedObject::copiedBack);
+        List<String> tables = TableRepair.run(audit.catalog(), store, options, all::add);
+        boolean areOthersIntact =
+                tables.isEmpty() && (options.acceptsLoss || checkpoints.stream().allMatch(DamagedObject::copiedBack));
         List<DamagedObject> objects = findAndCopyBack();
         all.addAll(checkpoints);
         all.addAll(objects);
         if (objects.isEmpty()) {
-            return new Report(all, List.of(), areCheckpointsIntact);
+            return new Report(all, List.of(), tables, areOthersIntact);
         }
         Set<Long> copied = ids(objects, true);
         Salvage salvage = new Salvage(
@@ -104,7 +126,7 @@ public final class Repair {
                     cluster::reserveObjectId,
                     written -> commit(written.object().objectId(), written.removed()));
         }
-        return new Report(all, lost, writes && areCheckpointsIntact);
+        return new Report(all, lost, tables, writes && areOthersIntact);
     }
 
     /** A merge between two pages yields a segment that overlaps its predecessors, and replaces them. */

@@ -15,7 +15,7 @@ public interface RepairedCluster extends NodeStorage {
     Map<Long, String> partitionNames();
 
     /** Has the cluster verify and repair the objects whose contents its metadata has too. */
-    RepairRoutes.Rewritten auditMetadata();
+    RepairRoutes.Audit auditMetadata();
 
     long reserveObjectId();
 

@@ -3,21 +3,13 @@ package io.freshet.recovery.repair;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.StreamSegment;
-import io.freshet.objectstore.ChunkSource;
 import io.freshet.recovery.OpenStore;
 import io.freshet.storage.format.ObjectEncoder;
 import io.freshet.storage.format.ObjectFormat;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -26,10 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.utils.Utils;
 
 /** Writes new objects with what is intact of damaged ones. The same input yields the same objects. Used by one thread. */
 public final class Salvage {
@@ -92,49 +82,16 @@ public final class Salvage {
         return rows;
     }
 
-    /** A segment can be larger than the heap, so the object is assembled in a file. */
     private Replacement writeObject(OpenStore target, Path scratch, long objectId, List<StreamSegment> rows) {
         ObjectEncoder encoder = new ObjectEncoder(objectId, 0, ObjectFormat.DEFAULT_BLOCK_TARGET_BYTES);
-        try (FileChannel file = FileChannel.open(
-                Files.createTempFile(scratch, "salvaged", ""),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE)) {
-            Runnable drain = () -> encoder.drain().forEach(part -> append(file, part));
-            rows.forEach(
-                    row -> Objects.requireNonNull(streams.get(row.streamId())).encode(row, encoder, drain));
-            List<StreamSegment> inserted = encoder.complete();
-            drain.run();
-            file.position(0);
-            Waiting.indefinitely(
-                    "the upload of a repaired object",
-                    target.writable().putChunks(ObjectKeys.dataKey(objectId), () -> nextChunk(file)));
-            return new Replacement(new SegmentReplacement.NewObject(objectId, encoder.sizeBytes()), rows, inserted);
-        } catch (IOException | UncheckedIOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE,
-                    "Cannot write to " + scratch + " (" + e + "); free space there, and retry",
-                    e);
-        }
-    }
-
-    private static void append(FileChannel file, ByteBuffer part) {
-        try {
-            Utils.writeFully(file, part);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static CompletableFuture<List<ByteBuffer>> nextChunk(FileChannel file) {
-        try {
-            ByteBuffer chunk =
-                    ByteBuffer.allocate((int) Math.min(ChunkSource.MIN_PART_BYTES, file.size() - file.position()));
-            file.read(chunk);
-            return CompletableFuture.completedFuture(List.of(chunk.flip()));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        List<StreamSegment> inserted = ObjectFile.upload(
+                target,
+                scratch,
+                objectId,
+                encoder,
+                drain -> rows.forEach(row ->
+                        Objects.requireNonNull(streams.get(row.streamId())).encode(row, encoder, drain)));
+        return new Replacement(new SegmentReplacement.NewObject(objectId, encoder.sizeBytes()), rows, inserted);
     }
 
     static FreshetException changed(StreamSegment row) {

@@ -45,8 +45,11 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     /** @param changedStreams those whose segments were not replaced, because they had changed */
     public record Outcome(Set<Long> changedStreams) {}
 
-    /** @param damage by key or prefix, for the objects that were written again from the metadata */
-    public record Rewritten(Map<String, String> damage) {}
+    /**
+     * @param rewritten the damage of the objects that were written again from the metadata, by key or prefix
+     * @param catalog the entries of the built-in table catalog
+     */
+    public record Audit(Map<String, String> rewritten, Map<String, String> catalog) {}
 
     public void register() {
         context.endpoints()
@@ -59,11 +62,15 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 "/api/storage/damaged",
                 Permission.DESCRIBE_CLUSTER,
                 HttpRoutes.jsonOn(Runnable::run, call -> damaged()));
-        // It only runs the periodic audit early.
+        // It only runs the periodic audit early, so a listener that rejects writes accepts it.
         routes.post(
                 "/api/storage/audit",
-                Permission.DESCRIBE_CLUSTER,
-                HttpRoutes.jsonOn(Runnable::run, call -> audit.auditMetadata().thenApply(Rewritten::new)));
+                Permission.cluster(AclOperation.ALTER),
+                HttpRoutes.jsonOn(
+                        Runnable::run,
+                        call -> audit.auditMetadata()
+                                .thenApply(rewritten -> new Audit(
+                                        rewritten, context.metadata().catalog().startingWith("")))));
         routes.post(
                 "/api/storage/repairs/ids",
                 ALTER,

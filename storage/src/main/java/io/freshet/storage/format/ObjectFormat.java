@@ -52,6 +52,9 @@ import java.util.zip.CRC32C;
  * state blocks has version 2, and only in its footer, because the header is written before that is known.
  */
 public final class ObjectFormat {
+    static final String REMEDY =
+            ". Keep the object, check the store, and run bin/freshet storage repair to see which records it contains";
+
     public static final int VERSION = 1;
     public static final int STATE_BLOCKS_VERSION = 2;
 
@@ -87,9 +90,6 @@ public final class ObjectFormat {
     }
 
     static FreshetException corrupt(long objectId, String where) {
-        return new FreshetException(
-                ErrorKind.CORRUPT,
-                "Object " + objectId + ": " + where
-                        + ". Keep the object, check the store, and run bin/freshet storage repair to see which records it contains");
+        return new FreshetException(ErrorKind.CORRUPT, "Object " + objectId + ": " + where + REMEDY);
     }
 }

@@ -137,7 +137,8 @@ public final class SlotObjects implements SlotFormat {
         try {
             return ObjectIndex.verify(whole.getLong(16), whole, tag);
         } catch (FreshetException e) {
-            throw new FreshetException(e.kind(), "Slot '" + keyOf(key) + "' is corrupt. " + e.getMessage(), e);
+            throw new FreshetException(
+                    e.kind(), corruption(key, String.valueOf(e.getMessage()).replace(ObjectFormat.REMEDY, "")), e);
         }
     }
 
@@ -185,9 +186,13 @@ public final class SlotObjects implements SlotFormat {
     }
 
     private static FreshetException corrupt(SlotKey key, String how) {
-        return new FreshetException(
-                ErrorKind.CORRUPT,
-                "Slot '" + keyOf(key) + "' is corrupt: " + how
-                        + ". Keep the object, check the store, and restore the object from a previous version or a replica");
+        return new FreshetException(ErrorKind.CORRUPT, corruption(key, how));
+    }
+
+    private static String corruption(SlotKey key, String how) {
+        return "Slot '" + keyOf(key) + "' is corrupt: " + how
+                + ". Check the store, and restore the object from a previous version or a replica. If there is none, save a copy,"
+                + " delete it, and discard its records and all later ones with: bin/freshet storage end-wal "
+                + keyOf(key);
     }
 }

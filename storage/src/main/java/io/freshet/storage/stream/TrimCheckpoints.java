@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class TrimCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(TrimCheckpoints.class);
     /** The ID in the header and footer. No data object has it. */
-    public static final long OBJECT_ID = 0;
+    private static final long OBJECT_ID = 0;
 
     private static final int MAX_READ_ATTEMPTS = 3;
 

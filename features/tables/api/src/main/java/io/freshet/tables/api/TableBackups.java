@@ -4,9 +4,11 @@ package io.freshet.tables.api;
 import io.freshet.common.runtime.OnDemandLibraries;
 import io.freshet.objectstore.ObjectStore;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Backs up and restores tables. A backup has the newest snapshot of each table that is not ahead of its topic, and the snapshots of its
@@ -56,6 +58,13 @@ public interface TableBackups {
      * @param onUnreadable is called with the name and the reason for each table that is left out because a file is missing or damaged
      */
     Map<String, Map<String, Long>> keys(Point point, BiConsumer<String, String> onUnreadable);
+
+    /**
+     * The same for the current snapshots of one table; empty if a file that lists others is unreadable.
+     *
+     * @param beforeRead is called with the key of each such file, so the last one is the unreadable one
+     */
+    Optional<Map<String, Long>> currentKeys(Point point, String metadata, Consumer<String> beforeRead);
 
     /** False for a Parquet file that is missing, cannot be parsed, or fails the checksum of a page. */
     boolean isIntact(Point point, String key);

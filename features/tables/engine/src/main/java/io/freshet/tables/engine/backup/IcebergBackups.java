@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,7 +39,13 @@ public final class IcebergBackups implements TableBackups {
     private record Position(String topicId, Optional<StreamHead> head) {}
 
     /** @param keys by the location of their manifest; the empty string for those in no manifest */
-    private record Known(Position position, boolean isCurrent, Map<String, Map<String, Long>> keys) {}
+    private record Known(Position position, boolean isCurrent, Map<String, Map<String, Long>> keys) {
+        Map<String, Long> sizes() {
+            Map<String, Long> all = new HashMap<>();
+            keys.values().forEach(all::putAll);
+            return all;
+        }
+    }
 
     @Override
     public synchronized Map<String, Map<String, Long>> keys(Point point, BiConsumer<String, String> onUnreadable) {
@@ -48,6 +55,25 @@ public final class IcebergBackups implements TableBackups {
     @Override
     public Map<String, Outcome> restore(Point point, String location) {
         return withLibraries(() -> relocate(point, location));
+    }
+
+    @Override
+    public Optional<Map<String, Long>> currentKeys(Point point, String metadata, Consumer<String> beforeRead) {
+        StoreFiles files = new StoreFiles(point.store(), point.location());
+        return withLibraries(() -> {
+            try {
+                return Optional.of(read(
+                                files,
+                                metadata,
+                                head -> true,
+                                Map.of(),
+                                file -> key(files, file).ifPresent(beforeRead))
+                        .sizes());
+            } catch (IOException | RuntimeException e) {
+                damage(e);
+                return Optional.empty();
+            }
+        });
     }
 
     @Override
@@ -88,7 +114,7 @@ public final class IcebergBackups implements TableBackups {
                     || !table.isCurrent
                     || !table.position.head.map(fits::test).orElse(true)) {
                 try {
-                    table = read(files, metadata, fits, manifests);
+                    table = read(files, metadata, fits, manifests, file -> {});
                 } catch (IOException | RuntimeException e) {
                     onUnreadable.accept(name, damage(e));
                     return;
@@ -96,26 +122,31 @@ public final class IcebergBackups implements TableBackups {
             }
             found.put(metadata, table);
             positions.put(name, table.position);
-            Map<String, Long> sizes = new HashMap<>();
-            table.keys.values().forEach(sizes::putAll);
-            keys.put(name, sizes);
+            keys.put(name, table.sizes());
         });
         tables = found;
         return keys;
     }
 
     private static Known read(
-            StoreFiles files, String metadata, Predicate<StreamHead> fits, Map<String, Map<String, Long>> manifests)
+            StoreFiles files,
+            String metadata,
+            Predicate<StreamHead> fits,
+            Map<String, Map<String, Long>> manifests,
+            Consumer<String> beforeRead)
             throws IOException {
+        beforeRead.accept(metadata);
         KeptSnapshots kept = KeptSnapshots.read(files, metadata, fits);
         Map<String, Map<String, Long>> keys = new HashMap<>();
         List<String> others = new ArrayList<>(List.of(metadata));
         for (ObjectNode snapshot : kept.snapshots()) {
             String list = snapshot.path("manifest-list").asText();
             others.add(list);
+            beforeRead.accept(list);
             for (GenericRecord manifest :
                     AvroFile.read(files.newInputFile(list)).rows()) {
                 String path = manifest.get("manifest_path").toString();
+                beforeRead.accept(path);
                 Map<String, Long> known = manifests.get(path);
                 keys.put(
                         path,

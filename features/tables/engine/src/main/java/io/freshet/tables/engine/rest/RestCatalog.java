@@ -94,6 +94,10 @@ public final class RestCatalog {
             PLACES.forEach(name -> Optional.ofNullable(outer.properties().get(name))
                     .ifPresent(reported -> this.clientDefaults.put(name, reported)));
         }
+        // Clients have their own credentials.
+        this.clientDefaults.computeIfPresent(
+                ClientFiles.STORE_URI,
+                (name, uri) -> uri.replaceFirst("(?<=[?&])profile=[^&]*&|[?&]profile=[^&]*$", ""));
         json.setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY);
         json.configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
         json.setPropertyNamingStrategy(new PropertyNamingStrategies.KebabCaseStrategy());
