@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.iceberg.exceptions.NotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +42,8 @@ final class FollowedTopic implements AutoCloseable {
     /** A paused table is retried in case it was repaired. A changed setting takes effect immediately. */
     private static final long PAUSED_MS = TimeUnit.MINUTES.toMillis(10);
 
-    /** Permissions are granted in another system, without a change of settings. */
-    private static final long DENIED_MS = TimeUnit.MINUTES.toMillis(1);
+    /** Permissions are granted, and damaged files are repaired, without a change of settings. */
+    private static final long REPAIRABLE_MS = TimeUnit.MINUTES.toMillis(1);
 
     /** An idle table still runs a round this often on average, because it can be dropped, rolled back or repaired. */
     private static final long IDLE_SECONDS = 600;
@@ -245,7 +246,12 @@ final class FollowedTopic implements AutoCloseable {
         meters.failed();
         isIsolated |= error.getCause() instanceof OutOfMemoryError;
         String reason = TopicSettings.inSettings(String.valueOf(error.getMessage()));
-        boolean isTransient = error.kind().isRetriable()
+        boolean lacksFile = error.kind() == ErrorKind.INTERNAL && error.getCause() instanceof NotFoundException;
+        if (lacksFile) {
+            reason += "; run bin/freshet storage repair";
+        }
+        boolean isTransient = lacksFile
+                || error.kind().isRetriable()
                 || error.kind() == ErrorKind.INDETERMINATE
                 || error.kind() == ErrorKind.MISSING
                 || error.kind() == ErrorKind.FENCED;
@@ -254,7 +260,7 @@ final class FollowedTopic implements AutoCloseable {
         }
         activity.paused();
         health.paused(reason, error.kind() == ErrorKind.INTERNAL ? error : null);
-        return error.kind() == ErrorKind.DENIED ? DENIED_MS : PAUSED_MS;
+        return error.kind() == ErrorKind.INVALID ? PAUSED_MS : REPAIRABLE_MS;
     }
 
     /** A running round commits what it has read, and ends. */
