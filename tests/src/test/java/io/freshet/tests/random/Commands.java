@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLConnection;
 import java.util.List;
@@ -69,6 +70,12 @@ final class Commands {
         connection.setDoOutput(true);
         JSON.writeValue(connection.getOutputStream(), body);
         return response(connection);
+    }
+
+    static void delete(Cluster cluster, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) connect(cluster, path);
+        connection.setRequestMethod("DELETE");
+        response(connection);
     }
 
     private static URLConnection connect(Cluster cluster, String path) throws IOException {

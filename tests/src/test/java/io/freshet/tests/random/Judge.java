@@ -112,7 +112,7 @@ final class Judge implements Closeable {
             reportIncidents(LOGGED_ERROR);
         }
         if (needsRestart) {
-            RandomWorkload.stop(cluster);
+            stopNodes();
             cluster.ids().forEach(cluster::start);
             cluster.awaitReady();
             contents.verifyRecords(target, "after the next restart");
@@ -135,7 +135,7 @@ final class Judge implements Closeable {
         if (damage.isCold() && damage.kind() == Damage.Kind.WAL) {
             cluster.ids().forEach(cluster::kill); // after a clean shutdown, no WAL is needed
         } else if (damage.isCold()) {
-            RandomWorkload.stop(cluster);
+            stopNodes();
         }
         reportIncidents();
         Damage.StoredObject object = damage.choose(damage.candidates(stores).stream()
@@ -146,6 +146,16 @@ final class Judge implements Closeable {
             startDamaged(object, contents);
         }
         return object.key();
+    }
+
+    private void stopNodes() {
+        for (int id = cluster.ids().size(); id > 0; id--) {
+            if (id == 1 && cluster.voters().size() > 1) {
+                cluster.kill(id); // without a quorum, its last upload could only time out
+            } else {
+                cluster.stop(id);
+            }
+        }
     }
 
     /** Returns the slots to spare: those of other topics, and the last ones, whose loss cannot be distinguished from an earlier crash. */
@@ -231,8 +241,17 @@ final class Judge implements Closeable {
         if (damage.usesBackup()) {
             arguments.addAll(List.of("--from", backupUri));
         }
-        Commands.Result result =
-                Commands.storage(arguments.toArray(String[]::new)).expect(0);
+        Commands.Result result = Commands.storage(arguments.toArray(String[]::new));
+        if (!result.json().path("damagedTables").isEmpty()
+                && damage.kind() == Damage.Kind.TABLE
+                && !damage.usesBackup()) {
+            result.expect(1);
+            rare.dropTable(cluster);
+            report.outcome("the table had no copy and was dropped");
+            Commands.storage(arguments.toArray(String[]::new)).expect(0);
+        } else {
+            result.expect(0);
+        }
         Files.writeString(directory.resolve("repair.json"), result.json().toPrettyString());
         List<String> named = result.json().required("objects").findValuesAsText("key");
         List<LostRecords> lost = Commands.lost(result.json());
@@ -324,6 +343,9 @@ final class Judge implements Closeable {
                     if (broker.id() != 1) {
                         copy.admin().unregisterBroker(broker.id()).all().get();
                     }
+                }
+                if (found.required("damaged").toString().contains("freshet table resume")) {
+                    rare.resumeTable(restored);
                 }
                 if (isEarlier) {
                     status.awaitHealthy("after the restore");

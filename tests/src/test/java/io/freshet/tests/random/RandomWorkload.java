@@ -156,19 +156,12 @@ public final class RandomWorkload {
                 .start();
     }
 
-    /** A single voter stops last. */
-    static void stop(Cluster cluster) {
+    /** Empties the caches. A single voter stops last. */
+    private static void restart(Cluster cluster) throws IOException {
         for (int id = cluster.ids().size(); id > 0; id--) {
             if (cluster.node(id).isAlive()) {
                 cluster.stop(id);
             }
-        }
-    }
-
-    /** Empties the caches. */
-    private static void restart(Cluster cluster) throws IOException {
-        stop(cluster);
-        for (int id : cluster.ids()) {
             Files.write(cluster.propertiesFile(id), AFTER_RESTART, StandardOpenOption.APPEND);
         }
         cluster.ids().forEach(cluster::start);

@@ -17,6 +17,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /** Creates the kind of objects that a seed damages, if its workload may have none, and checks what depends on them. Used by one thread. */
 final class RareObjects {
     private static final String TOPIC = "rare";
+    private static final String TABLE_PATH = "/iceberg/v1/namespaces/topics/tables/" + TOPIC;
     private static final int COUNT = 4;
 
     /** Has one record for each WAL slot or table row. */
@@ -117,12 +118,23 @@ final class RareObjects {
         }
     }
 
+    /** The topic is then published to a new table. */
+    void dropTable(Cluster cluster) throws IOException {
+        Commands.delete(cluster, TABLE_PATH);
+    }
+
+    void resumeTable(Cluster cluster) throws IOException {
+        Commands.run(new TableCommand(), "resume", "--topic", TOPIC, "--bootstrap-server", cluster.bootstrap())
+                .expect(0);
+    }
+
     private static void awaitRows(Cluster cluster, Target target, long rows) {
         target.await(Target.TIMEOUT)
+                .alias("the table has " + rows + " rows")
                 .ignoreExceptions()
-                .untilAsserted(() -> assertThat(Commands.get(cluster, "/iceberg/v1/namespaces/topics/tables/" + TOPIC)
-                                .findValuesAsText("total-records"))
-                        .as("rows of the table's snapshots")
-                        .contains("" + rows));
+                .untilAsserted(
+                        () -> assertThat(Commands.get(cluster, TABLE_PATH).findValuesAsText("total-records"))
+                                .as("rows of the table's snapshots")
+                                .contains("" + rows));
     }
 }
