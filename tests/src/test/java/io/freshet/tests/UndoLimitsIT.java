@@ -78,8 +78,22 @@ class UndoLimitsIT {
     }
 
     @Test
-    void laterRecordsDoNotIncreaseWhatALoweredRetentionKeeps() throws Exception {
-        clients.createTopic("events", 1, Map.of());
+    void laterRecordsDoNotDisplaceThoseOfASmallTopic() throws Exception {
+        clients.createTopic("ledger", 1, Map.of("retention.ms", "-1"));
+        produce("ledger", 1);
+        configure("ledger", "retention.ms", "1");
+        awaitStart("ledger", 1);
+        produce("ledger", 3);
+        awaitStart("ledger", 4);
+
+        configure("ledger", "retention.ms", "-1");
+        topic(0, "restore-records ledger");
+        assertThat(firstOffset("ledger")).isZero();
+    }
+
+    @Test
+    void aLoweredRetentionKeepsAtMostTwiceTheSizeAtTheChange() throws Exception {
+        clients.createTopic("events", 1, Map.of("segment.bytes", "1048576"));
         produce("events", 3);
         configure("events", "retention.ms", "1");
         awaitStart("events", 3);
@@ -89,14 +103,14 @@ class UndoLimitsIT {
         for (int end = 4; end <= 8; end++) {
             produce("events", 1);
             awaitStart("events", end);
-            assertThat(keptBytes("events")).isEqualTo(heldBytes);
+            assertThat(keptBytes("events")).isEqualTo(heldBytes / 3 * Math.min(end, 6));
         }
         configure("events", "retention.ms", "-1");
         assertThat(topic(0, "restore-records events")
                         .at("/partitions/0/startOffset")
                         .asLong())
-                .isEqualTo(5);
-        assertThat(firstOffset("events")).isEqualTo(5);
+                .isEqualTo(2);
+        assertThat(firstOffset("events")).isEqualTo(2);
     }
 
     @Test

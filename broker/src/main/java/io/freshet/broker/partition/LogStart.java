@@ -32,6 +32,9 @@ final class LogStart {
     /** Deletions within this time of each other are routine, so they do not justify a request to the object store. */
     private static final long ROUTINE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** A small partition doubles too soon for anyone to notice a mistaken limit. */
+    private static final int MIN_LATER_BYTES = 16 << 20;
+
     private final Partition partition;
     private final Clock clock;
     private final StreamLog stream;
@@ -212,7 +215,11 @@ final class LogStart {
                     RetentionLimits.NONE,
                     afterOldest(isLimited ? stream.sizeBytes() - limits.bytes() : 0, offset()));
         }
-        long excessBytes = stream.sizeBytes() > limitBytes ? sizeBytes(0, offset) - limitBytes : 0;
+        // A log has no gaps, so the oldest records can stay only with all that expire after them.
+        long laterBytes = Math.max(
+                limitBytes, Math.min(MIN_LATER_BYTES, partition.config().segmentSize()));
+        long excessBytes =
+                stream.sizeBytes() - limitBytes > laterBytes ? sizeBytes(0, offset) - limitBytes - laterBytes : 0;
         return keep(offset, limits, afterOldest(excessBytes, offset));
     }
 

@@ -11,6 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a producer's later batches from overtaking a rejected batch that the producer will retry. A partition accepts any
@@ -22,13 +23,18 @@ final class RejectedBatchOrder {
     static final int MAX_ENTRIES = 20_000;
 
     private static final long RETENTION_NS = TimeUnit.MINUTES.toNanos(1);
+    static final long ABANDONED_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Map<Source, Rejection> rejections = new ConcurrentHashMap<>();
     private final AtomicLong lastSerial = new AtomicLong();
     private final FirstBatches firstBatches = new FirstBatches();
 
     /** The earliest batch that a producer has to retry. */
-    private record Rejection(int sequence, long atNs, long serial) {}
+    private record Rejection(
+            int sequence, long atNs, long serial, @Nullable Blocked blocked) {}
+
+    /** The earliest batch that waits for a rejected one. */
+    private record Blocked(int sequence, long sinceNs) {}
 
     /** Records the failure of {@code batch}. Call it before the response is sent. */
     void failed(ProducerBatch batch, Errors error, long nowNs) {
@@ -43,7 +49,7 @@ final class RejectedBatchOrder {
                 batch.source(),
                 (source, earlier) -> earlier != null && batch.follows(earlier.sequence)
                         ? earlier
-                        : new Rejection(batch.sequence(), nowNs, lastSerial.incrementAndGet()));
+                        : new Rejection(batch.sequence(), nowNs, lastSerial.incrementAndGet(), null));
         if (rejections.size() >= MAX_ENTRIES) {
             long oldestKept = lastSerial.get() - MAX_ENTRIES / 2;
             rejections.values().removeIf(rejection -> rejection.serial < oldestKept);
@@ -64,8 +70,8 @@ final class RejectedBatchOrder {
     void requireOrder(ProducerBatch batch, Partition log, long nowNs) {
         firstBatches.require(batch, log, nowNs);
         if (!rejections.isEmpty()) {
-            requireOrder(batch, byName(batch, log), log);
-            requireOrder(batch, byId(batch, log), log);
+            requireOrder(batch, byName(batch, log), log, nowNs);
+            requireOrder(batch, byId(batch, log), log, nowNs);
         }
     }
 
@@ -74,9 +80,21 @@ final class RejectedBatchOrder {
         firstBatches.requireOnAnyPath(batch, log, nowNs);
     }
 
-    private void requireOrder(ProducerBatch batch, Source source, Partition log) {
+    private void requireOrder(ProducerBatch batch, Source source, Partition log, long nowNs) {
         Rejection earlier = rejections.get(source);
         if (earlier != null && batch.follows(earlier.sequence) && !isKnown(source, log)) {
+            Blocked blocked = earlier.blocked;
+            if (blocked == null || (batch.sequence() != blocked.sequence && !batch.follows(blocked.sequence))) {
+                rejections.replace(
+                        source,
+                        earlier,
+                        new Rejection(
+                                earlier.sequence, earlier.atNs, earlier.serial, new Blocked(batch.sequence(), nowNs)));
+            } else if (batch.sequence() == blocked.sequence
+                    && nowNs - blocked.sinceNs >= ABANDONED_NS
+                    && earlier.atNs - log.openedNanos() < 0) {
+                return; // librdkafka drops its batches while a topic is deleted, and then continues its sequence.
+            }
             throw new NotLeaderOrFollowerException(
                     "Producer " + source.producerId() + " must resend the batch with sequence " + earlier.sequence
                             + " to " + log.id().topicPartition() + " before it sends later batches; retry");

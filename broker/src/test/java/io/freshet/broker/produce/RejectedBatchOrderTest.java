@@ -2,6 +2,7 @@
 package io.freshet.broker.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.fake.ScriptedStream;
@@ -45,6 +46,20 @@ class RejectedBatchOrderTest {
         rejectedBatches.expire(TimeUnit.SECONDS.toNanos(61));
 
         assertThat(rejectedBatches.size()).isZero();
+    }
+
+    @Test
+    void aProducerMayDropTheBatchesThatADeletedTopicRejected() {
+        rejectedBatches.failed(batch(7, 0), Errors.NOT_LEADER_OR_FOLLOWER, log.openedNanos() - 1);
+        assertBlocked(batch(7, 6));
+        assertBlocked(batch(7, 5));
+        assertBlocked(batch(7, 5));
+        long laterNs = log.openedNanos() + 2 * FirstBatches.AFTER_MOVE_NS + RejectedBatchOrder.ABANDONED_NS;
+
+        assertThatThrownBy(() -> rejectedBatches.requireOrder(batch(7, 6), log, laterNs))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+        assertThatCode(() -> rejectedBatches.requireOrder(batch(7, 5), log, laterNs))
+                .doesNotThrowAnyException();
     }
 
     @Test

@@ -92,6 +92,10 @@ public final class TopicRestore {
             notes.add(
                     "The backup is of another cluster, so check that the schema IDs in the records are the same here.");
         }
+        if (topic.sizeBytes() == 0) {
+            notes.add("The topic had no records at this point. To restore earlier ones, delete topic " + options.newName
+                    + ", and select an earlier point with --at.");
+        }
         Begin begin = new Begin(
                 options.newName,
                 topic.logs().stream().map(Log::startOffset).toList(),
