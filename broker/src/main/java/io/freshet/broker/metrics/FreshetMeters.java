@@ -17,6 +17,7 @@ public final class FreshetMeters {
                         freshet_network_bytes_in_bytes_total | | Request bytes received
                         freshet_network_bytes_out_bytes_total | | Response bytes sent
                         freshet_network_connections | | Open connections
+                        freshet_network_connections_full | | 1 while the broker or a listener has reached max.connections
                         freshet_network_listener_connections | listener | Open connections per listener
                         freshet_network_errors_total | reason | Rejected or broken connections, and failed requests
                         freshet_transactions_reconciled_total | outcome | Hanging transactions that the broker ended because their marker was lost, by outcome: `commit` or `abort`

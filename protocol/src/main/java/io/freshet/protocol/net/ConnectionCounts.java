@@ -42,6 +42,13 @@ final class ConnectionCounts {
         perListener.merge(listener, -1, Integer::sum);
     }
 
+    /** Ignores the limits of addresses, which affect only their own clients, and listeners that a limit of 0 disables. */
+    synchronized boolean isFull() {
+        return open >= limits.all()
+                || limits.ofListeners().entrySet().stream()
+                        .anyMatch(limit -> limit.getValue() > 0 && open(limit.getKey()) >= limit.getValue());
+    }
+
     synchronized int open() {
         return open;
     }

@@ -70,6 +70,8 @@ final class NetworkMetrics {
         Gauge.builder("freshet.network.connections", connections, ConnectionCounts::open)
                 .description("Open connections")
                 .register(meters);
+        Gauge.builder("freshet.network.connections.full", connections, counts -> counts.isFull() ? 1 : 0)
+                .register(meters);
         Gauge.builder("freshet.network.request.memory", memory, RequestMemory::usedBytes)
                 .baseUnit("bytes")
                 .description("Bytes of requests that are being read or awaiting a response")

@@ -45,6 +45,14 @@ final class MeterChecks {
                     "Broker %s has found %s missing or damaged data object%s",
                     "bin/freshet storage repair lists the affected records and repairs them"),
             new Limit(
+                    "connections",
+                    BAD,
+                    "freshet.network.connections.full",
+                    0,
+                    "",
+                    "Broker %s has reached max.connections and rejects new connections",
+                    "Stop clients that hold many connections; the console lists them. Then raise the limit if necessary"),
+            new Limit(
                     "wal_full",
                     NOTE,
                     "freshet.storage.wal.used",

@@ -7,8 +7,9 @@ import { Command, Empty, Facts, Loaded, Page, State, html, to } from "../parts.j
 import { List, Paged } from "../table.js";
 
 /** What becomes of a lag that grows by so many records per second. */
-export function trend({ records, growth, offsetsOutsideLog }) {
+export function trend({ records, behindMs, growth, offsetsOutsideLog }) {
   if (offsetsOutsideLog > 0) return html`<${State} kind="bad">offset outside the log<//>`;
+  if (records === 0 && behindMs < 0) return html`<span class="quiet">unknown</span>`;
   if (records === 0) return html`<${State} kind="good">up to date<//>`;
   if (growth === null) return html`<span class="quiet">measuring</span>`;
   if (growth > 0.5) return html`<${State} kind="bad">↗ lag growing by ${count(growth)}/s<//>`;
