@@ -108,6 +108,34 @@ class RepairIT {
         }
     }
 
+    @Test
+    void aStoreThatHasLostAllObjectsIsRepairedAndKeepsItsBackup() throws Exception {
+        fixture.settings.put("storage.audit.requests.per.second", "0");
+        Path store = directory.resolve("original-store");
+        try (EmbeddedServer server = fixture.start("original")) {
+            write(server, "first");
+            fixture.backup().success();
+            for (String key : fixture.files("original-store").keySet()) {
+                Files.deleteIfExists(store.resolve(key));
+            }
+            assertThat(fixture.backup().failure()).contains("storage repair --from");
+
+            Path volume = Files.move(store, directory.resolve("unmounted"));
+            Files.createDirectory(store);
+            repair(server, "--accept-loss").failure();
+            assertThat(store).isEmptyDirectory();
+            Files.delete(store);
+            Files.move(volume, store);
+
+            assertThat(repair(server, "--from", fixture.uri("backup")).success())
+                    .contains("meta/owner: ", "meta/cluster: ", "No record was lost");
+            fixture.backup().success();
+        }
+        try (EmbeddedServer server = fixture.start("original")) {
+            assertThat(read(server)).containsOnlyKeys(0L);
+        }
+    }
+
     private Path newest(String kind) throws IOException {
         try (Stream<Path> files = Files.walk(directory.resolve("original-store/meta"))) {
             return files.filter(file -> file.toString().matches(".*" + kind + "[0-9a-f-]+"))

@@ -243,6 +243,11 @@ class RestoredTablesIT {
             Files.delete(files.resolve(key));
         }
         try (EmbeddedServer server = fixture.start("original")) {
+            assertThat(fixture.run("repair", "--http", server.http(), "--from", fixture.uri("backup"))
+                            .failure())
+                    .contains("remain damaged: topics.clicks");
+            assertThat(fixture.files("original-store/tables").keySet())
+                    .containsAll(fixture.files("backup/tables").keySet());
             HttpURLConnection drop = (HttpURLConnection)
                     URI.create("http://" + server.http() + "/iceberg/v1/namespaces/topics/tables/clicks")
                             .toURL()

@@ -38,6 +38,9 @@ public final class Backup implements AutoCloseable {
     private static final long IDLE_AUDIT_PERIOD_MS = Duration.ofMinutes(5).toMillis();
     private static final long AUDIT_PERIOD_MS = Duration.ofHours(1).toMillis();
     private static final int MAX_TRACKED_PROBLEMS = 1000;
+    private static final String REPAIR_ADVICE =
+            "If the store has lost objects, leave the brokers running, check the bucket's lifecycle rules,"
+                    + " and run bin/freshet storage repair --from with this backup";
 
     private final OpenStore source;
     private final OpenStore target;
@@ -223,7 +226,7 @@ public final class Backup implements AutoCloseable {
         OwnerObject named = OwnerObject.read(source.writable());
         if (named.mirrored().isEmpty() || !named.mirrored().equals(named.clusterId())) {
             throw invalid(source.describe() + " has no metadata mirror of a cluster. Check the URI and metadata.mirror."
-                    + " If the store was emptied, restore the cluster with bin/freshet storage restore --from");
+                    + " " + REPAIR_ADVICE);
         }
         return new BackupPoints.Owner(
                 BackupPoints.VERSION,
@@ -254,11 +257,16 @@ public final class Backup implements AutoCloseable {
     }
 
     static void requireSame(BackupPoints.Owner found, OpenStore target, BackupPoints.Owner wanted, OpenStore source) {
+        if (!found.equals(wanted) && wanted.storeId().isEmpty()) {
+            throw invalid(source.describe() + " has no meta/owner. " + REPAIR_ADVICE);
+        }
         if (!found.equals(wanted)) {
-            throw invalid(target.describe() + " is the backup of cluster " + found.clusterId() + " (store ID "
-                    + found.storeId() + "), but " + source.describe() + " belongs to cluster " + wanted.clusterId()
-                    + " (store ID " + wanted.storeId()
-                    + "). Check the URIs. A new or restored cluster needs a new target");
+            throw invalid(
+                    target.describe() + " is the backup of cluster " + found.clusterId() + " (store ID "
+                            + found.storeId() + "), but " + source.describe() + " belongs to cluster "
+                            + wanted.clusterId()
+                            + " (store ID " + wanted.storeId()
+                            + "). Check the URIs. A new or restored cluster needs a new target, and so does a store that was claimed again");
         }
     }
 
@@ -352,7 +360,7 @@ public final class Backup implements AutoCloseable {
         if (previous.isPresent() && !history.continues(previous.get())) {
             throw invalid("The metadata mirror in " + source.describe() + " does not continue the backup's point "
                     + previous.get().time() + ", so the store is an older copy or has lost objects."
-                    + " Restore the cluster from the backup, or use a new target");
+                    + " " + REPAIR_ADVICE + ". Otherwise, restore the cluster from the backup, or use a new target");
         }
         for (StoreLocation wal : walStores(state)) {
             if (wal.overlaps(targetLocation)) {

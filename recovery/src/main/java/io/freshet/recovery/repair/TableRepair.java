@@ -51,11 +51,12 @@ final class TableRepair {
             if (!entry.startsWith(prefix) || !metadata.startsWith(store.location() + "/" + TableBackups.PREFIX)) {
                 return;
             }
-            Collection<Repair.DamagedObject> objects = new TableRepair(store, options).repair(metadata);
-            objects.forEach(onDamage);
-            if (!objects.stream().allMatch(Repair.DamagedObject::copiedBack)) {
+            TableRepair table = new TableRepair(store, options);
+            if (!table.repair(metadata).stream().allMatch(Repair.DamagedObject::copiedBack)) {
                 damaged.add(entry.substring(prefix.length()).replace('\u001f', '.'));
+                options.backup().ifPresent(backup -> table.copyBackAll(backup, metadata));
             }
+            table.found.values().forEach(onDamage);
         });
         return damaged;
     }
@@ -82,6 +83,18 @@ final class TableRepair {
         }
         report(key, false);
         return found.values();
+    }
+
+    /** A lost manifest hides other lost files, and a rollback needs those of an earlier snapshot. */
+    private void copyBackAll(OpenStore backup, String metadata) {
+        String directory =
+                metadata.substring(store.location().length() + 1).replaceFirst("(?<=/)(metadata/)?[^/]*$", "");
+        try (ParallelReads threads = new ParallelReads(ObjectCopier.THREADS)) {
+            backup.forEachPage(
+                    directory,
+                    page -> threads.forEach(
+                            page, file -> check(file.key(), ObjectCopier.ANY_SIZE, false), isIntact -> {}));
+        }
     }
 
     /** Returns whether the file is intact afterward. Avro and JSON have no checksum, but the backup has recorded one. */

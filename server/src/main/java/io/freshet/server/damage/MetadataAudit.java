@@ -69,26 +69,30 @@ final class MetadataAudit {
         }
     }
 
-    /** Returns the damage that it has repaired, by key or prefix. */
-    Map<String, String> run() {
+    /**
+     * Returns the damage that it has repaired, by key or prefix.
+     *
+     * @param isRequested whether an operator has started it
+     */
+    Map<String, String> run(boolean isRequested) {
         found.clear();
         // A broker that has outlived its quorum must not write.
         await(metadata.controller().barrier());
-        auditOwnership();
+        auditOwnership(isRequested);
         auditRegistry();
-        if (FreshetVersion.of(metadata.image()) >= FreshetVersion.MIRROR_AUDIT) {
-            auditMirror();
-        }
+        auditMirror();
         unrepaired = 0;
         return new TreeMap<>(found);
     }
 
-    /** Either object proves that this is the cluster's store. Without both, it could be the mount point of a missing volume. */
-    private void auditOwnership() {
+    /**
+     * Either object proves that this is the cluster's store. A lifecycle rule deletes these two first, so the loss of both stays visible
+     * until an operator repairs it. The mount point of a missing volume rejects the write.
+     */
+    private void auditOwnership(boolean isRequested) {
         byte[] name = MirrorReader.clusterObject(clusterId);
-        boolean hasName = intact(() -> await(mirror.read(MirrorKeys.CLUSTER)))
-                .filter(bytes -> Arrays.equals(bytes, name))
-                .isPresent();
+        Optional<byte[]> storedName = intact(() -> await(mirror.read(MirrorKeys.CLUSTER)));
+        boolean hasName = storedName.filter(bytes -> Arrays.equals(bytes, name)).isPresent();
         Optional<StoreOwner> owner =
                 intact(() -> StoreOwner.decode(await(mirror.read(StoreOwner.KEY)), StoreOwner.KEY));
         boolean isOwn = owner.filter(stored ->
@@ -97,16 +101,20 @@ final class MetadataAudit {
         boolean isTransferred = owner.filter(stored ->
                         !stored.clusterId().equals(clusterId) && !stored.mark().equals(mark))
                 .isPresent();
-        if (!isOwn && (isTransferred || !hasName)) {
+        boolean mayClaim = isRequested && owner.isEmpty() && storedName.isEmpty();
+        if (!isOwn && !mayClaim && (isTransferred || !hasName)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     StoreOwner.KEY + " in " + store.describe() + " does not identify cluster " + clusterId
-                            + ". Check that the store is mounted and was not transferred. If it is the right one, restart a broker, which claims it again");
+                            + ". Check that the store is mounted and was not transferred. If it is the right one, delete that object and "
+                            + MirrorKeys.CLUSTER + " if they exist, and run bin/freshet storage repair");
         }
         if (!isOwn) {
             rewrite(StoreOwner.KEY, new StoreOwner(clusterId, 0, mark).encode());
-        } else if (!hasName
-                && !await(mirror.list(MirrorKeys.logPrefix(clusterId))).isEmpty()) {
+        }
+        if (!hasName
+                && (mirrorEndOffset() > 0
+                        || !await(mirror.list(MirrorKeys.logPrefix(clusterId))).isEmpty())) {
             rewrite(MirrorKeys.CLUSTER, name);
         }
     }
@@ -147,8 +155,15 @@ final class MetadataAudit {
                 "The quorum leader has not replaced the damaged metadata mirror; check its log, and retry");
     }
 
+    /** 0 if there is no mirror, or if the quorum cannot audit it yet. */
+    private long mirrorEndOffset() {
+        return FreshetVersion.of(metadata.image()) < FreshetVersion.MIRROR_AUDIT
+                ? 0
+                : await(metadata.controller().submit(BrokerCommandTypes.AUDIT_MIRROR, false));
+    }
+
     private boolean isMirrorIntact() {
-        long endOffset = await(metadata.controller().submit(BrokerCommandTypes.AUDIT_MIRROR, false));
+        long endOffset = mirrorEndOffset();
         return endOffset == 0
                 || intact(() -> MirrorReader.forEachRecord(mirror, clusterId, ignored -> {}))
                                 .orElse(0L)

@@ -90,20 +90,20 @@ public final class ObjectAudit implements AutoCloseable {
     }
 
     /** Completes with the result of {@link MetadataAudit#run}. */
-    CompletableFuture<Map<String, String>> auditMetadata() {
+    CompletableFuture<Map<String, String>> auditMetadata(boolean isRequested) {
         try {
-            return CompletableFuture.supplyAsync(this::runMetadataAudit, metadataThread);
+            return CompletableFuture.supplyAsync(() -> runMetadataAudit(isRequested), metadataThread);
         } catch (RejectedExecutionException e) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "Too many audits are in progress; retry later", e);
         }
     }
 
-    private Map<String, String> runMetadataAudit() {
+    private Map<String, String> runMetadataAudit(boolean isRequested) {
         long startMs = clock.wallMs();
         double pauseMs = METADATA_RETRY_MS;
         metadataDueMs = Long.MAX_VALUE;
         try {
-            Map<String, String> repaired = metadataAudit.run();
+            Map<String, String> repaired = metadataAudit.run(isRequested);
             pauseMs =
                     Math.max(1000.0 * (double) metadataAudit.requests() / (METADATA_SHARE * requestsPerSecond), (double)
                             (METADATA_IDLE_FACTOR * (clock.wallMs() - startMs)));
@@ -124,7 +124,7 @@ public final class ObjectAudit implements AutoCloseable {
             int rank = brokers.indexOf(nodeId);
             if (((rank == 0 && requestsPerSecond > 0) || metadataAudit.unrepaired() > 0)
                     && clock.wallMs() >= metadataDueMs) {
-                auditMetadata().exceptionally(error -> {
+                auditMetadata(false).exceptionally(error -> {
                     LOG.warn(
                             "Failed to audit the metadata in the object store: {}",
                             FreshetException.of(error).getMessage());

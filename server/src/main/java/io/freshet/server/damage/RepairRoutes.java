@@ -68,7 +68,7 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 Permission.cluster(AclOperation.ALTER),
                 HttpRoutes.jsonOn(
                         Runnable::run,
-                        call -> audit.auditMetadata()
+                        call -> audit.auditMetadata(true)
                                 .thenApply(rewritten -> new Audit(
                                         rewritten, context.metadata().catalog().startingWith("")))));
         routes.post(
