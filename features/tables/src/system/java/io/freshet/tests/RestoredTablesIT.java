@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +257,32 @@ class RestoredTablesIT {
             assertThat(drop.getResponseCode()).isEqualTo(204);
             new TableServer(server).awaitRows("topics.clicks", "a=1", "b=2");
             fixture.run("repair", "--http", server.http(), "--deep").success();
+        }
+    }
+
+    @Test
+    @LongRun
+    void maintenanceReportsALostFileUntilItReturns() throws Exception {
+        fixture.settings.put("table.writer.process", "true");
+        fixture.settings.put("table.maintenance.interval.ms", "1000");
+        try (EmbeddedServer server = fixture.start("original")) {
+            TableServer tables = new TableServer(server);
+            tables.createTopic("clicks");
+            tables.produce("clicks", "a=1");
+            tables.awaitRows("topics.clicks", "a=1");
+            Path file = directory
+                    .resolve("original-store")
+                    .resolve(fixture.files("original-store").keySet().stream()
+                            .filter(key -> key.endsWith(".parquet"))
+                            .findFirst()
+                            .orElseThrow());
+            Path aside = Files.move(file, directory.resolve("aside"));
+            tables.awaitStatus("is missing or truncated");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> server.text("/api/status").contains("\"isHealthy\":false"));
+            Files.move(aside, file);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> server.text("/api/status").contains("\"isHealthy\":true"));
         }
     }
 

@@ -30,7 +30,8 @@ final class BrokerChecks {
     private static final long PROBE_TIMEOUT_MS = 5_000;
     private static final int MAX_LISTED_TOPICS = 5;
     private static final Set<String> FAILURES = Set.of("unavailable", "throttled", "indeterminate", "denied");
-    private static final String STORE_ADVICE = "Check the store, this broker's access to it, and the errors in its log";
+    private static final String STORE_ADVICE =
+            "Check the store, this broker's access to it, and the errors in its log. If it has lost objects, check its lifecycle rules, and run bin/freshet storage repair before you restart a broker";
 
     private final FeatureContext context;
     private final Supplier<List<String>> complaints;

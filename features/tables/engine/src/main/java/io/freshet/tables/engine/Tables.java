@@ -19,6 +19,7 @@ import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
+import io.freshet.tables.engine.maintenance.LostFiles;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.retype.WrongColumns;
 import io.freshet.tables.engine.rows.ColumnFormat;
@@ -244,7 +245,10 @@ public final class Tables {
 
     /** The same, if the table is there yet. */
     public static void maintain(Warehouse warehouse, TableName name, TableMaintenance maintenance) {
-        warehouse.find(name).ifPresent(table -> maintain(table, letters(warehouse, name), maintenance));
+        warehouse.find(name).ifPresent(table -> {
+            LostFiles.requireNone(table);
+            maintain(table, letters(warehouse, name), maintenance);
+        });
     }
 
     /** The same for a table that is open. */

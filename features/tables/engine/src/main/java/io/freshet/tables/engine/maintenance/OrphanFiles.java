@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -17,6 +18,7 @@ import org.apache.iceberg.ManifestReader;
 import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.util.PropertyUtil;
 import org.apache.iceberg.util.Tasks;
@@ -60,7 +62,15 @@ final class OrphanFiles {
             return 0;
         }
         table.refresh();
-        keepAllOfTable();
+        try {
+            keepAllOfTable();
+        } catch (NotFoundException e) {
+            LOG.warn(
+                    "Skipping orphan file cleanup for {} until its incomplete snapshots expire: {}",
+                    table.name(),
+                    e.getMessage());
+            return 0;
+        }
         String claimId = Claim.of(table).map(Claim::id).orElse("");
         boolean isPrepared = !claimId.isEmpty(); // by a backfill, which may take long
         int deleted = 0;
@@ -91,19 +101,17 @@ final class OrphanFiles {
                     for (ManifestFile manifest : snapshot.allManifests(table.io())) {
                         if (read.add(manifest.path())) {
                             keep(manifest.path());
-                            keepFilesOf(manifest);
+                            forEachFile(table, manifest, file -> keep(file.location()));
                         }
                     }
                 });
     }
 
-    private void keepFilesOf(ManifestFile manifest) {
+    static void forEachFile(Table table, ManifestFile manifest, Consumer<ContentFile<?>> visitor) {
         try (ManifestReader<? extends ContentFile<?>> files = manifest.content() == ManifestContent.DATA
                 ? ManifestFiles.read(manifest, table.io(), table.specs())
                 : ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())) {
-            for (ContentFile<?> file : files) {
-                keep(file.location());
-            }
+            files.forEach(visitor);
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "Cannot read " + manifest.path() + ": " + e.getMessage(), e);
@@ -115,7 +123,7 @@ final class OrphanFiles {
     }
 
     /** Writers name the same place as {@code file:/a/b}, {@code file:///a//b} or {@code /a/b}, and an Azure account by either of its hosts. */
-    private static String path(String location) {
+    static String path(String location) {
         return location.replaceFirst("^[A-Za-z][A-Za-z0-9+.-]*:", "")
                 .replaceFirst("(@\\w+)\\.blob\\.", "$1.dfs.")
                 .replaceAll("/+", "/")

@@ -43,7 +43,7 @@ final class FollowedTopic implements AutoCloseable {
     private static final long PAUSED_MS = TimeUnit.MINUTES.toMillis(10);
 
     /** Permissions are granted, and damaged files are repaired, without a change of settings. */
-    private static final long REPAIRABLE_MS = TimeUnit.MINUTES.toMillis(1);
+    static final long REPAIRABLE_MS = TimeUnit.MINUTES.toMillis(1);
 
     /** An idle table still runs a round this often on average, because it can be dropped, rolled back or repaired. */
     private static final long IDLE_SECONDS = 600;
@@ -230,7 +230,10 @@ final class FollowedTopic implements AutoCloseable {
         }
         try {
             parts.writer.maintain(topic);
+            health.damaged(null);
         } catch (RuntimeException | Error e) {
+            health.damaged(
+                    e instanceof FreshetException known && known.kind() == ErrorKind.CORRUPT ? e.getMessage() : null);
             if (e instanceof FreshetException known && known.kind() == ErrorKind.INVALID) {
                 LOG.warn("Skipped maintenance of the table for topic {}: {}", topic.topic(), e.getMessage());
                 return;

@@ -41,6 +41,7 @@ final class TableHealth {
     private boolean isInRound;
     private int failures;
     private @Nullable TableProblem problem;
+    private @Nullable TableProblem damage;
     private @Nullable Long warnedNanos;
     private boolean hasAdvanced;
 
@@ -159,12 +160,26 @@ final class TableHealth {
         }
     }
 
+    /** The result of a maintenance, which commits do not change. The cause is null if no file is damaged. */
+    synchronized void damaged(@Nullable String cause) {
+        if (cause == null) {
+            damage = null;
+        } else if (damage == null) {
+            LOG.warn("The table for topic {} is damaged. {}", topic, cause);
+            damage = TableProblem.stalled(cause, clock.wallMs());
+        }
+    }
+
+    synchronized boolean isDamaged() {
+        return damage != null;
+    }
+
     synchronized boolean isFailing() {
         return failures >= FAILURES_TO_STALL;
     }
 
     synchronized Optional<TableProblem> problem() {
-        return Optional.ofNullable(problem);
+        return Optional.ofNullable(problem == null ? damage : problem);
     }
 
     /** False until this broker has seen the table advance or fail. Until then, the previous publisher's report stands. */

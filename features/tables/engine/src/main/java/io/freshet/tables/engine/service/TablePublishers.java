@@ -192,6 +192,9 @@ final class TablePublishers implements TableService {
     /** Spread over the time, so that a server's tables do not come all at once. */
     private void maintainLater(FollowedTopic topic) {
         long delayMs = maintenanceIntervalMs / 2 + host.randomness().nextLong(maintenanceIntervalMs);
+        if (topic.health().isDamaged()) {
+            delayMs = Math.min(delayMs, FollowedTopic.REPAIRABLE_MS);
+        }
         host.scheduler().schedule(delayMs, () -> {
             if (topic.isStopped()) {
                 return;
