@@ -121,7 +121,7 @@ render "${least[@]}" --set backup=null
 count 0 'freshet-backup'
 render "${least[@]}" --set storage.existingSecret=store,backup.uri=gs://copy,backup.existingSecret=copy,monitoring.serviceMonitor.enabled=true
 has 'args: [storage, backup, --bucket, "s3://bucket", --to, "gs://copy", --follow, --keep, "7d", --metrics-listener, "0.0.0.0:8080"]'
-count 5 'secretKeyRef: {name: "copy"'
+count 9 'secretKeyRef: {name: "copy"'
 count 10 'secretKeyRef: {name: "store"'
 has 'replacement: freshet-backup}'
 has 'backup.metrics.url=http://freshet-backup.default.svc.cluster.local:8080/metrics'

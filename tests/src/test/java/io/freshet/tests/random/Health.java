@@ -18,7 +18,7 @@ final class Health implements AutoCloseable {
     private static final Duration MAX_UNREPORTED = Duration.ofMinutes(1);
 
     /** The plan causes these warnings, by disabling the balancer and by running two block WALs. They must not pass for a detection. */
-    private static final Set<String> OF_THE_PLAN = Set.of("balance", "failover");
+    private static final Set<String> OF_THE_PLAN = Set.of("balance", "failover", "replicas");
 
     private final String http;
     private final Target target;
