@@ -148,7 +148,7 @@ record Target(List<ServerProcess> brokers, Clients clients, Admin admin, Report 
                 var records = consumer.poll(Duration.ofMillis(100));
                 records.forEach(sink);
                 if (!records.isEmpty()) {
-                    wait.progress();
+                    waits.progress(wait);
                 }
                 ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
             } while (!ends.isEmpty());

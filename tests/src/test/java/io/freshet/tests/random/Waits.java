@@ -48,6 +48,11 @@ final class Waits {
                 .toList();
     }
 
+    /** Also reaches the wait that spans the client's retries. */
+    void progress(Wait attempt) {
+        open.stream().filter(wait -> wait.client.equals(attempt.client)).forEach(Wait::progress);
+    }
+
     void reset() {
         open.forEach(Wait::progress);
     }
