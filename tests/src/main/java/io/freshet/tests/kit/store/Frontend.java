@@ -99,7 +99,11 @@ final class Frontend {
             byte[] buffer = new byte[HttpMessage.BUFFER_BYTES];
             while (!client.isClosed()) {
                 long cpuBefore = THREADS.getCurrentThreadCpuTime();
-                exchange(client, HttpMessage.readHead(in), out, server, buffer);
+                HttpMessage head = HttpMessage.readHead(in);
+                // A read that was blocked when its socket was closed can still return data that arrived later.
+                if (!client.isClosed()) {
+                    exchange(client, head, out, server, buffer);
+                }
                 cpuNanos.add(THREADS.getCurrentThreadCpuTime() - cpuBefore);
             }
         } catch (IOException e) {
