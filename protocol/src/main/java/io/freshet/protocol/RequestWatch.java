@@ -3,6 +3,7 @@ package io.freshet.protocol;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -38,4 +39,7 @@ public interface RequestWatch {
 
     /** A read whose outcome the response may omit. */
     default void reads(TopicPartition partition, long offset, CompletableFuture<?> read) {}
+
+    /** The request waits for other clients, so it does not hang as long as {@code isResponsive} keeps completing with true. */
+    default void waitsForClients(Supplier<CompletableFuture<Boolean>> isResponsive) {}
 }

@@ -8,6 +8,7 @@ import io.freshet.broker.api.ClientPatterns;
 import io.freshet.protocol.KafkaRequest;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
@@ -40,6 +41,7 @@ final class GroupMembershipApis {
 
     private void join(KafkaRequest request) {
         JoinGroupRequest body = (JoinGroupRequest) request.body();
+        waitsForMembers(request, body.data().groupId());
         AsyncResponses.whenDone(
                 request,
                 coordinator.joinGroup(CallContext.of(request), body.data(), BufferSupplier.NO_CACHING),
@@ -52,10 +54,19 @@ final class GroupMembershipApis {
             AsyncResponses.fail(request, Errors.INCONSISTENT_GROUP_PROTOCOL.exception());
             return;
         }
+        waitsForMembers(request, body.data().groupId());
         AsyncResponses.whenDone(
                 request,
                 coordinator.syncGroup(CallContext.of(request), body.data(), BufferSupplier.NO_CACHING),
                 SyncGroupResponse::new);
+    }
+
+    /** A rebalance can take minutes. An empty read shows whether the coordinator still works meanwhile. */
+    private void waitsForMembers(KafkaRequest request, String groupId) {
+        request.watch()
+                .waitsForClients(() -> coordinator
+                        .fetchOffsets(CallContext.of(request), new OffsetFetchRequestGroup().setGroupId(groupId), false)
+                        .thenApply(read -> read.errorCode() == Errors.NONE.code()));
     }
 
     private void heartbeat(KafkaRequest request) {

@@ -26,6 +26,7 @@ public final class FreshetMeters {
                         freshet_network_request_memory_bytes | | Memory held by requests that are being read or are awaiting a response
                         freshet_network_response_memory_bytes | | Memory that unsent responses keep alive
                         freshet_network_request_memory_waiting | | Connections waiting for request memory
+                        freshet_network_request_memory_wait_seconds | | How long the oldest waiting request has waited for request memory or heap
                         freshet_network_loop_delay_seconds | | Histogram of the event loop scheduling delay
                         freshet_network_loop_idle | | Fraction of time (0 to 1) that the event loops use no CPU
                         freshet_produce_bytes_total | | Record bytes in produce requests

@@ -15,13 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.requests.JoinGroupRequest;
-import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,8 @@ final class WatchedRequest extends DelegatingRequest implements RequestWatch, In
     private final FailureStreaks streaks;
     private final Set<InFlight> inFlight;
     private final Clock clock;
-    private final long beganNs;
+    private volatile long progressNs;
+    private volatile @Nullable Supplier<CompletableFuture<Boolean>> isResponsive;
     private volatile List<? extends FetchedPartition> fetched = List.of();
     private volatile @Nullable Throwable cause;
     private volatile Map<TopicPartition, Throwable> causes = Map.of();
@@ -56,7 +56,7 @@ final class WatchedRequest extends DelegatingRequest implements RequestWatch, In
         this.streaks = streaks;
         this.inFlight = inFlight;
         this.clock = clock;
-        this.beganNs = clock.nanoTime();
+        this.progressNs = clock.nanoTime();
     }
 
     @Override
@@ -96,6 +96,11 @@ final class WatchedRequest extends DelegatingRequest implements RequestWatch, In
             inFlight.remove(pending);
             record(operation, failure);
         });
+    }
+
+    @Override
+    public void waitsForClients(Supplier<CompletableFuture<Boolean>> probe) {
+        isResponsive = probe;
     }
 
     @Override
@@ -198,10 +203,8 @@ final class WatchedRequest extends DelegatingRequest implements RequestWatch, In
 
     @Override
     public boolean check(long nowNs) {
-        if (body() instanceof JoinGroupRequest || body() instanceof SyncGroupRequest) {
-            return false; // they wait for other members
-        }
-        long dueNs = beganNs + TimeUnit.MILLISECONDS.toNanos(PartitionRequests.waitMs(body()));
+        probe(nowNs);
+        long dueNs = progressNs + TimeUnit.MILLISECONDS.toNanos(PartitionRequests.waitMs(body()));
         if (nowNs - dueNs < OVERDUE_NS) {
             return true;
         }
@@ -216,6 +219,19 @@ final class WatchedRequest extends DelegatingRequest implements RequestWatch, In
             whenDisconnected(() -> hasLeft.set(true));
         }
         return !hasLeft.get() && nowNs - dueNs < ABANDONED_NS;
+    }
+
+    private void probe(long nowNs) {
+        Supplier<CompletableFuture<Boolean>> probe = isResponsive;
+        if (probe != null && nowNs - progressNs >= OVERDUE_NS / 2) {
+            isResponsive = null; // one at a time
+            probe.get().whenComplete((hasResponded, failure) -> {
+                if (failure == null && hasResponded) {
+                    progressNs = clock.nanoTime();
+                }
+                isResponsive = probe;
+            });
+        }
     }
 
     private List<Operation> operations() {

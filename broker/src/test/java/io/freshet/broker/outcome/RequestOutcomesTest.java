@@ -22,7 +22,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -113,7 +115,9 @@ class RequestOutcomesTest {
         assertThat(after(90, () -> {
                     fetch(2, 600_000, orders);
                     fetch(99, 500, orders);
-                    send(new JoinGroupRequest(new JoinGroupRequestData().setGroupId("g"), (short) 9), request -> {});
+                    send(
+                            new JoinGroupRequest(new JoinGroupRequestData().setGroupId("g"), (short) 9),
+                            request -> request.watch().waitsForClients(() -> CompletableFuture.completedFuture(true)));
                 }))
                 .isEmpty();
     }
@@ -162,6 +166,22 @@ class RequestOutcomesTest {
                         "COORDINATOR_LOAD_IN_PROGRESS",
                         "invalid record",
                         "transaction coordinator of __transaction_state-0");
+        assertThat(after(45, () -> {})).isEmpty();
+    }
+
+    @Test
+    void aRebalanceHangsOnlyIfItsCoordinatorDoes() {
+        AtomicReference<CompletableFuture<Boolean>> probe =
+                new AtomicReference<>(CompletableFuture.completedFuture(true));
+        send(
+                new JoinGroupRequest(new JoinGroupRequestData().setGroupId("billing"), (short) 9),
+                request -> request.watch().waitsForClients(probe::get));
+        assertThat(after(100, () -> {})).isEmpty();
+
+        CompletableFuture<Boolean> stuck = new CompletableFuture<>();
+        probe.set(stuck);
+        assertThat(after(35, () -> {})).contains("JoinGroup requests for the group coordinator", "do not complete");
+        stuck.complete(true);
         assertThat(after(45, () -> {})).isEmpty();
     }
 

@@ -133,7 +133,8 @@ public final class NettyKafkaServer implements KafkaServer {
         RequestMemory memory = new RequestMemory(limits.requestMemoryBytes(), clock);
         ConnectionCounts counts =
                 new ConnectionCounts(new ConnectionLimits(limits.maxConnections(), limits.maxConnectionsPerIp()));
-        NetworkMetrics metrics = new NetworkMetrics(meters, counts, memory, clock);
+        RequestHeap heap = RequestHeap.of(Runtime.getRuntime().maxMemory(), clock);
+        NetworkMetrics metrics = new NetworkMetrics(meters, counts, memory, heap.budget(), clock);
         LogLimiter warnings = new LogLimiter(Duration.ofSeconds(1));
         ExecutorService handshakes =
                 Threads.pool("freshet-handshakes", Runtime.getRuntime().availableProcessors(), HANDSHAKES_WAITING);
@@ -143,7 +144,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         handler,
                         apis,
                         memory,
-                        RequestHeap.of(Runtime.getRuntime().maxMemory(), clock),
+                        heap,
                         new ProducePipelines(limits, Runtime.getRuntime().maxMemory()),
                         new ResponseMemory(config.responses()),
                         counts,

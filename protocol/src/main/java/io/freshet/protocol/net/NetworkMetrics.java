@@ -43,7 +43,8 @@ final class NetworkMetrics {
     private final Timer produces;
     private final Timer loopDelays;
 
-    NetworkMetrics(MeterRegistry meters, ConnectionCounts connections, RequestMemory memory, Clock clock) {
+    NetworkMetrics(
+            MeterRegistry meters, ConnectionCounts connections, RequestMemory memory, RequestMemory heap, Clock clock) {
         this.meters = meters;
         this.clock = clock;
         for (AuthenticationOutcome outcome : AuthenticationOutcome.values()) {
@@ -78,6 +79,10 @@ final class NetworkMetrics {
                 .register(meters);
         Gauge.builder("freshet.network.request.memory.waiting", memory, RequestMemory::waitingCount)
                 .description("Connections waiting for request memory")
+                .register(meters);
+        Gauge.builder(
+                        "freshet.network.request.memory.wait.seconds",
+                        () -> Math.max(memory.longestWaitNanos(), heap.longestWaitNanos()) / 1e9)
                 .register(meters);
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The memory budget for requests that are being read or await a response. A handler must bound any bytes that it retains after responding.
@@ -55,6 +56,14 @@ final class RequestMemory {
 
     synchronized int waitingCount() {
         return whole.waiting.size() + small.waiting.size() + large.waiting.size();
+    }
+
+    synchronized long longestWaitNanos() {
+        return lanes.stream()
+                .flatMap(lane -> Stream.ofNullable(lane.waiting.peek()))
+                .mapToLong(first -> clock.nanoTime() - first.sinceNanos)
+                .max()
+                .orElse(0);
     }
 
     /** The bytes that requests of {@code size} wait for, or 0 if the first of them has waited less than {@code timeoutNanos}. */

@@ -44,6 +44,20 @@ class RequestMemoryTest {
     }
 
     @Test
+    void reportsTheLongestCurrentWait() {
+        List<RequestMemory.Grant> held = fill(MIB, "held");
+        acquire("first", MIB);
+        clock.advanceMs(7_000);
+        acquire("second", MIB);
+        clock.advanceMs(20_000);
+        assertThat(memory.longestWaitNanos()).isEqualTo(27_000_000_000L);
+        held.get(0).giveBack();
+        assertThat(memory.longestWaitNanos()).isEqualTo(20_000_000_000L);
+        held.get(1).giveBack();
+        assertThat(memory.longestWaitNanos()).isZero();
+    }
+
+    @Test
     void waitersOfOneSizeAreServedInOrderAndShortOnesDoNotOvertake() {
         RequestMemory one = new RequestMemory(2 * MIB, clock);
         RequestMemory.Grant first = acquire(one, "first", 1600 * KIB);

@@ -53,6 +53,14 @@ final class MeterChecks {
                     "Broker %s has reached max.connections and rejects new connections",
                     "Stop clients that hold many connections; the console lists them. Then raise the limit if necessary"),
             new Limit(
+                    "request_memory",
+                    BAD,
+                    "freshet.network.request.memory.wait.seconds",
+                    20,
+                    "",
+                    "A request has waited for memory on broker %s for %s second%s",
+                    "Earlier requests hold that memory. Fix any other problem that delays them, or give the broker more memory"),
+            new Limit(
                     "wal_full",
                     NOTE,
                     "freshet.storage.wal.used",
