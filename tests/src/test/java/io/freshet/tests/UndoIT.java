@@ -199,7 +199,6 @@ class UndoIT {
     void aLoweredRetentionIsUndoneAfterItIsRaised() throws Exception {
         clients.createTopic("metrics", 1, Map.of());
         produce("metrics", "value", 0, 5, now() - 3_600_000);
-        upload();
         configure(ConfigResource.Type.TOPIC, "metrics", "retention.ms", "168");
         await().atMost(TIMEOUT).until(() -> offset("metrics", OffsetSpec.earliest()) == 5);
 

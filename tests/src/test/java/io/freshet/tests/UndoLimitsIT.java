@@ -25,6 +25,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -100,10 +103,21 @@ class UndoLimitsIT {
         long heldBytes = keptBytes("events");
         assertThat(heldBytes).isBetween(3L * RECORD_BYTES, 4L * RECORD_BYTES);
 
-        for (int end = 4; end <= 8; end++) {
-            produce("events", 1);
-            awaitStart("events", end);
-            assertThat(keptBytes("events")).isEqualTo(heldBytes / 3 * Math.min(end, 6));
+        StringWriter log = new StringWriter();
+        WriterAppender appender = WriterAppender.createAppender(null, null, log, "undo", false, true);
+        Logger root = LoggerContext.getContext(false).getRootLogger();
+        appender.start();
+        root.addAppender(appender);
+        try {
+            for (int end = 4; end <= 8; end++) {
+                produce("events", 1);
+                awaitStart("events", end);
+                assertThat(keptBytes("events")).isEqualTo(heldBytes / 3 * Math.min(end, 6));
+                assertThat(log.toString().lines().filter(line -> line.contains("restore-records events")))
+                        .hasSize(end < 5 ? 0 : 1);
+            }
+        } finally {
+            root.removeAppender(appender);
         }
         configure("events", "retention.ms", "-1");
         assertThat(topic(0, "restore-records events")
@@ -131,8 +145,8 @@ class UndoLimitsIT {
 
     @Test
     void logCompactionOfAnExistingTopicWaitsUnlessItIsIntended() throws Exception {
-        for (String name : List.of("mistaken", "purged", "tuned")) {
-            clients.createTopic(name, 1, Map.of());
+        for (String name : List.of("mistaken", "eager", "purged", "tuned")) {
+            clients.createTopic(name, 1, name.equals("eager") ? Map.of("min.cleanable.dirty.ratio", "0.1") : Map.of());
             produce(name, 3);
             configure(name, "cleanup.policy", "compact");
             producer.send(new ProducerRecord<>(name, new byte[1], new byte[1])).get();
@@ -143,6 +157,7 @@ class UndoLimitsIT {
 
         configure("mistaken", "cleanup.policy", "delete");
         assertThat(firstOffset("mistaken")).isZero();
+        assertThat(firstOffset("eager")).isZero();
     }
 
     @Test

@@ -19,12 +19,16 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log start offset of a partition. It is above the start of the stream while deleted records are kept; storage treats those as
  * ordinary records. See metadata/design/undo.md. Thread-safe.
  */
 final class LogStart {
+    private static final Logger LOG = LoggerFactory.getLogger(LogStart.class);
+
     /** Kafka Streams deletes the records of its repartition topics continuously. */
     private static final Pattern REPARTITION_TOPIC =
             Pattern.compile("(?i).*-(repartition|subscription-(registration|response)(-\\d+)?-topic)");
@@ -39,8 +43,10 @@ final class LogStart {
     private final Clock clock;
     private final StreamLog stream;
     private final UndoAccess undo;
+    private final CompactionDelay compactionDelay;
     private volatile long deletedAtNanos;
     private volatile boolean isRoutine;
+    private volatile long warnedMarkUntilMs;
     private volatile View view = new View(UndoState.NONE, null, false);
 
     /** What one state means for this partition, so that requests need no lookups. */
@@ -52,6 +58,7 @@ final class LogStart {
         this.partition = partition;
         this.stream = stream;
         this.undo = undo;
+        this.compactionDelay = new CompactionDelay(partition, clock);
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -170,11 +177,26 @@ final class LogStart {
         return REPARTITION_TOPIC.matcher(partition.id().topic()).matches();
     }
 
-    boolean isCompactionPostponed() {
+    /** The first offset that undo protects against log compaction. */
+    long uncleanableFrom() {
         return view().state
                 .compacted(partition.id().topicId())
                 .filter(mark -> mark.limitBytes(partition.id().partition()) > 0)
-                .isPresent();
+                .map(mark -> compactionDelay.uncleanableFrom(mark, partition.config()))
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** See {@link PartitionQueries#uploadExpired}. */
+    CompletableFuture<?> uploadExpired(long beforeMs) {
+        long startOffset = Math.max(offset(), stream.committedEndOffset());
+        long endOffset = partition.highWatermark();
+        if (startOffset >= endOffset
+                || view().state.lowered(partition.id().topicId()).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return stream.batchAtOrAfterTimestamp(startOffset, beforeMs, endOffset)
+                .thenCompose(recent ->
+                        recent.isPresent() ? CompletableFuture.completedFuture(null) : stream.upload(endOffset));
     }
 
     /** The log end offset at the latest undelete; 0 if there was none. */
@@ -218,9 +240,27 @@ final class LogStart {
         // A log has no gaps, so the oldest records can stay only with all that expire after them.
         long laterBytes = Math.max(
                 limitBytes, Math.min(MIN_LATER_BYTES, partition.config().segmentSize()));
-        long excessBytes =
-                stream.sizeBytes() - limitBytes > laterBytes ? sizeBytes(0, offset) - limitBytes - laterBytes : 0;
+        if (stream.sizeBytes() - limitBytes <= laterBytes / 2) {
+            return keep(offset, limits, 0);
+        }
+        long excessBytes = sizeBytes(0, offset) - limitBytes - laterBytes;
+        if (excessBytes > -laterBytes / 2) {
+            warnOfLimit(mark.orElseThrow(), limitBytes + laterBytes);
+        }
         return keep(offset, limits, afterOldest(excessBytes, offset));
+    }
+
+    private void warnOfLimit(Lowered mark, long maxBytes) {
+        if (warnedMarkUntilMs != mark.untilMs()) {
+            warnedMarkUntilMs = mark.untilMs();
+            LOG.warn(
+                    "The expired records that undo keeps for {} are reaching the limit of {} bytes, beyond which the oldest"
+                            + " are deleted permanently. If retention was lowered by mistake, raise it now and run"
+                            + " freshet topic restore-records {}. Otherwise, no action is needed",
+                    partition.id().topicPartition(),
+                    maxBytes,
+                    partition.id().topic());
+        }
     }
 
     /** The end of the oldest whole segments within both limits; 0 if there are none. */

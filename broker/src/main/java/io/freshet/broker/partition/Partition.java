@@ -49,6 +49,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final ProducerStates producers;
     private final LeaderEpochs epochs = new LeaderEpochs();
     private final PartitionLock lock = new PartitionLock();
+    private final Set<Long> blockedProducers = new LinkedHashSet<>();
     private final AppendsInFlight appends;
     private final CopiedLog copy;
     private final LogStart start;
@@ -228,8 +229,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     private Appended appendLocked(BatchValidator.Accepted accepted, SharedBytes bytes, AppendParams params) {
-        requireAppendable(WriteMode.OPEN, params.origin());
         MemoryRecords records = accepted.records();
+        if (params.origin() == AppendOrigin.CLIENT && start.isClosing()) {
+            blockedProducers.add(records.firstBatch().producerId());
+        }
+        requireAppendable(WriteMode.OPEN, params.origin());
         if (params.origin() == AppendOrigin.CLIENT) {
             Optional<BatchMetadata> known =
                     producers.duplicate(records.batches().iterator().next());
@@ -268,6 +272,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         context.rules().requireMode(id.topicPartition(), required);
     }
 
+    /** The producers whose records were rejected because the topic is being deleted. They cannot commit before it is gone. */
+    public List<Long> blockedProducers() {
+        return lock.get(() -> List.copyOf(blockedProducers));
+    }
+
     public WriteMode writeMode() {
         return context.rules().modeOf(id.topic());
     }
@@ -289,7 +298,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public long uncleanableFrom() {
-        return start.isCompactionPostponed() ? 0 : context.rules().uncleanableFrom(id.topicPartition());
+        return Math.min(start.uncleanableFrom(), context.rules().uncleanableFrom(id.topicPartition()));
     }
 
     @Override
@@ -433,6 +442,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
             return CompletableFuture.failedFuture(context.rules().deletionRejected(id.topicPartition()));
         }
         return trimUnguarded(offset, isRequested);
+    }
+
+    @Override
+    public CompletableFuture<?> uploadExpired(long beforeMs) {
+        return start.uploadExpired(beforeMs);
     }
 
     /** As {@link #trim}, regardless of {@link #keptFrom}. */

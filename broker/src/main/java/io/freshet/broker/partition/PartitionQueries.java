@@ -42,6 +42,14 @@ public interface PartitionQueries extends PartitionLog {
         return trim(newStartOffset);
     }
 
+    /**
+     * If retention was lowered recently, uploads the tail once all of its records are older than {@code beforeMs}.
+     * A limit that is lowered to empty a topic may be raised again before the next regular upload.
+     */
+    default CompletableFuture<?> uploadExpired(long beforeMs) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Used while the partition has a {@link #sourceEnd}. */
     default SourceLookup sourceLookup() {
         return SourceLookup.NONE;

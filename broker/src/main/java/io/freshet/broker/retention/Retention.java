@@ -45,6 +45,9 @@ public final class Retention implements AutoCloseable {
     /** A long trim can outlast a round. The next round skips its partition. */
     private final Set<TopicIdPartition> trimming = ConcurrentHashMap.newKeySet();
 
+    /** Those that wait for the upload of an expired tail. Later rounds do not wait with them. */
+    private final Set<TopicIdPartition> uploading = ConcurrentHashMap.newKeySet();
+
     private final RetentionGuard guard;
     private Scheduler.@Nullable Cancellable rounds;
 
@@ -114,12 +117,33 @@ public final class Retention implements AutoCloseable {
         Collection<? extends PartitionQueries> open = openPartitions.get();
         arrivals.retain(open.stream().map(PartitionQueries::id).collect(Collectors.toSet()));
         for (PartitionQueries partition : open) {
-            try {
-                applyTo(partition);
-            } catch (RuntimeException e) {
-                reportFailure(partition, e);
+            attempt(partition, () -> uploadAndApplyTo(partition));
+        }
+    }
+
+    private void attempt(PartitionQueries partition, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            reportFailure(partition, e);
+        }
+    }
+
+    private void uploadAndApplyTo(PartitionQueries partition) {
+        LogConfig config = topicConfigs.apply(partition.id().topic());
+        if (config.delete && config.retentionMs >= 0 && !uploading.contains(partition.id())) {
+            CompletableFuture<?> upload = partition.uploadExpired(clock.wallMs() - config.retentionMs);
+            if (!upload.isDone()) {
+                uploading.add(partition.id());
+                // The uploader reports its own failures.
+                upload.whenComplete((done, failure) -> scheduler.schedule(0, () -> {
+                    uploading.remove(partition.id());
+                    attempt(partition, () -> applyTo(partition));
+                }));
+                return;
             }
         }
+        applyTo(partition);
     }
 
     private void applyTo(PartitionQueries partition) {

@@ -155,8 +155,13 @@ public final class UndoWork implements MetadataNode.ImageListener, AutoCloseable
         boolean waitsForTransactions =
                 clock.nanoTime() - closingSinceNs.computeIfAbsent(topicId, id -> clock.nanoTime())
                         < TRANSACTION_TIMEOUT.toNanos();
+        Set<Long> blocked = led.stream()
+                .flatMap(partition -> partition.blockedProducers().stream())
+                .collect(Collectors.toSet());
         Predicate<Partition> isUploaded = partition -> !partition.isFailed()
-                && !(waitsForTransactions && hasOpenTransaction(partition))
+                && !(waitsForTransactions
+                        && partition.openTransactions().before(Long.MAX_VALUE).stream()
+                                .anyMatch(open -> !blocked.contains(open.producerId())))
                 && partition.isSettled();
         // An upload includes all streams, so one partition can start it for the others.
         return led.stream()
