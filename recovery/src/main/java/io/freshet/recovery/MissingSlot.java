@@ -7,8 +7,9 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.util.List;
 
-/** A slot of an S3 WAL that is missing from the store although later slots exist. Such a gap blocks the recovery of the WAL. */
+/** A slot of an S3 WAL that is damaged, or missing from the store although later slots exist. Such a gap blocks the recovery of the WAL. */
 public final class MissingSlot {
     /** Object IDs start at 1, so no broker mistakes this fence for one that it wrote. */
     private static final long NO_OBJECT_ID = 0;
@@ -18,33 +19,36 @@ public final class MissingSlot {
     private final OpenStore store;
     private final ObjectKeys.Slot slot;
     private final long laterSlots;
+    private final boolean isDamaged;
 
-    private MissingSlot(OpenStore store, ObjectKeys.Slot slot, long laterSlots) {
+    private MissingSlot(OpenStore store, ObjectKeys.Slot slot, long laterSlots, boolean isDamaged) {
         this.store = store;
         this.slot = slot;
         this.laterSlots = laterSlots;
+        this.isDamaged = isDamaged;
     }
 
-    /** Confirms the gap and writes nothing. Fails with INVALID if the slot exists or no slot follows it. */
+    /** Confirms the gap and writes nothing. Fails with INVALID if the slot is intact, or if it is missing and no slot follows it. */
     public static MissingSlot find(OpenStore store, ObjectKeys.Slot slot) {
         String key = keyOf(slot);
-        if (store.stat(key).isPresent()) {
+        ObjectVerdict verdict = ObjectVerdict.of(store, key, ObjectVerdict.ANY_SIZE, true);
+        boolean isDamaged = verdict.layout() != null;
+        if (verdict.findings().isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    key + " exists in " + store.describe()
-                            + ", so it is not missing. If it is permanently damaged, back it up, delete it, and retry");
+                    key + " exists in " + store.describe() + " and is intact. Check the key and the bucket");
         }
         long[] count = {0};
         store.forEachPage(
                 ObjectKeys.walPrefix(slot.brokerId(), slot.brokerEpoch()), key, page -> count[0] += page.size());
-        if (count[0] == 0) {
+        if (count[0] == 0 && !isDamaged) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "No slot follows " + key + " in " + store.describe()
                             + ", so no records are lost and brokers end the WAL automatically. Check the key and the"
                             + " bucket");
         }
-        return new MissingSlot(store, slot, count[0]);
+        return new MissingSlot(store, slot, count[0], isDamaged);
     }
 
     /** The number of slots after the gap. */
@@ -59,6 +63,9 @@ public final class MissingSlot {
      * @return false if an object has appeared at the key in the meantime; that object is kept
      */
     public boolean endWal() {
+        if (isDamaged) {
+            store.await(store.writable().delete(List.of(keyOf(slot))));
+        }
         return fence(store, slot);
     }
 

@@ -30,6 +30,10 @@ import java.util.TreeMap;
  */
 public final class WalEnding {
     private static final int READ_THREADS = 8;
+
+    static final String IS_SEALED =
+            " is already sealed, so its end cannot be changed. Restore the slot, delete the topics that stay offline, or run"
+                    + " bin/freshet storage fsck --rebuild --accept-loss";
     /** How long the stores are watched for new slots of a running owner. */
     public static final Duration WATCH = Duration.ofSeconds(2);
 
@@ -116,9 +120,7 @@ public final class WalEnding {
                     + " belongs to a running broker, which uploads its records from memory. Leave the broker running");
         }
         if (wal.sealedEndSlot() != WalState.NOT_SEALED) {
-            throw invalid(name
-                    + " is already sealed, so its end cannot be changed. Restore the slot, delete the topics that stay offline, or run"
-                    + " bin/freshet storage fsck --rebuild --accept-loss");
+            throw invalid(name + IS_SEALED);
         }
         return wal;
     }

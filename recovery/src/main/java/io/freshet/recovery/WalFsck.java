@@ -201,15 +201,15 @@ final class WalFsck {
         return refreshed(state).filter(now -> slot >= now.startSlot()).isPresent();
     }
 
-    private static PlacedWals.Name nameOf(StorageResponses.Wal wal) {
+    static PlacedWals.Name nameOf(StorageResponses.Wal wal) {
         return new PlacedWals.Name(wal.brokerId(), wal.brokerEpoch());
     }
 
-    private static boolean isSealed(StorageResponses.Wal wal) {
+    static boolean isSealed(StorageResponses.Wal wal) {
         return wal.sealedEndSlot() != WalState.NOT_SEALED;
     }
 
-    private static boolean isFreed(StorageResponses.Wal wal) {
+    static boolean isFreed(StorageResponses.Wal wal) {
         return isSealed(wal) && wal.startSlot() >= wal.sealedEndSlot();
     }
 

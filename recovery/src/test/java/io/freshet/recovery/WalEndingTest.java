@@ -11,12 +11,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WalEndingTest {
     @TempDir
@@ -140,6 +143,44 @@ class WalEndingTest {
         assertThat(end(0, true).losses()).singleElement().asString().contains("was emptied");
         assertThat(wal.takeOver()).isZero();
         assertThat(wal.state.isSealed()).isTrue();
+    }
+
+    @Test
+    void aRepairEndsAnExpressWalAtALostSlot() throws IOException {
+        WalRepair repair = new WalRepair(wal, wal.main, Map::of);
+        wal.noteEnd(8);
+        wal.delete(3, 4, "a", "b");
+        assertThat(repair.find()).isEmpty();
+        wal.delete(3, 4, "c");
+        wal.isOwnerAlive = true;
+        assertThat(repair.find()).isEmpty();
+        wal.isOwnerAlive = false;
+        assertThat(repair.find()).singleElement().matches(repair::end);
+        assertThat(repair.find()).isEmpty();
+        assertThat(wal.takeOver()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 7})
+    void aRepairEndsAnS3WalAtADamagedSlot(int slot) throws IOException {
+        useOwnStore();
+        WalRepair repair = new WalRepair(wal, wal.main, Map::of);
+        byte[] bytes = Files.readAllBytes(wal.file("a", slot));
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(wal.file("a", slot), bytes);
+        assertThatThrownBy(wal::takeOver).hasMessageContaining("storage repair");
+        assertThat(repair.find()).singleElement().matches(repair::end);
+        assertThat(repair.find()).isEmpty();
+        assertThat(wal.takeOver()).isEqualTo(slot);
+    }
+
+    @Test
+    void aRepairDoesNotAbandonStores() throws IOException {
+        WalRepair repair = new WalRepair(wal, wal.main, Map::of);
+        wal.empty("a", "b");
+        assertThat(repair.find())
+                .singleElement()
+                .matches(blocked -> !repair.end(blocked) && blocked.remedy().contains("end-wal " + wal.key(0)));
     }
 
     private void useOwnStore() throws IOException {

@@ -104,11 +104,18 @@ public final class BrokerServer implements NodeServer {
                 return new BrokerServer(config, walDevices, mayFormat, readiness, endOfService);
             } catch (FreshetException e) {
                 if (!endOfService.mayRejoin()) {
-                    throw e;
+                    throw withStoreUri(e, config);
                 }
                 LOG.warn("The session of broker {} expired during startup; restarting", config.nodeId());
             }
         }
+    }
+
+    /** Completes the command in the error of a WAL, which does not know the URI. */
+    private static FreshetException withStoreUri(FreshetException error, ServerConfig config) {
+        String message = String.valueOf(error.getMessage());
+        String completed = message.replace("--bucket URI", "--bucket '" + config.storageUri() + "'");
+        return completed.equals(message) ? error : new FreshetException(error.kind(), completed, error);
     }
 
     /** {@code host:port} list for clients' bootstrap.servers. */

@@ -71,7 +71,9 @@ public final class StorageWiring {
                     checkOf(store),
                     PROBE_TIMEOUT,
                     StoreProbe.checkListing(store, runtime.scheduler(), runtime.randomness()));
-            OwnerObject owner = OwnerObject.read(store);
+            OwnerObject owner = MetadataFormat.isFormatted(config.metadataDirectory())
+                    ? OwnerObject.readDespiteDamage(store, MetadataFormat.clusterId(config.metadataDirectory()))
+                    : OwnerObject.read(store);
             boolean isOurs = owner.stored().isPresent()
                     && MetadataFormat.isFormatted(config.metadataDirectory())
                     && owner.stored().get().clusterId().equals(MetadataFormat.clusterId(config.metadataDirectory()));

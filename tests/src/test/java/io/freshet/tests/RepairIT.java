@@ -136,6 +136,22 @@ class RepairIT {
         }
     }
 
+    @Test
+    @Slow.Storage
+    void aFailedAuditOfTheMetadataDoesNotPreventTheRepairOfData() throws Exception {
+        fixture.settings.put("storage.audit.requests.per.second", "0");
+        try (EmbeddedServer server = fixture.start("original")) {
+            write(server, "first", "second");
+            Files.delete(objectWith("original-store", "first"));
+            Path unwritable = directory.resolve("original-store/meta/cluster");
+            Files.delete(unwritable);
+            Files.createFile(Files.createDirectory(unwritable).resolve("file"));
+            assertThat(repair(server, "--accept-loss").failure())
+                    .contains("Lost log-0: offsets 0 to 0", "were not repaired");
+            assertThat(read(server)).containsOnlyKeys(1L);
+        }
+    }
+
     private Path newest(String kind) throws IOException {
         try (Stream<Path> files = Files.walk(directory.resolve("original-store/meta"))) {
             return files.filter(file -> file.toString().matches(".*" + kind + "[0-9a-f-]+"))

@@ -312,7 +312,7 @@ class StorageFsckIT {
         String key = image.relativize(lost).toString();
         assertThatThrownBy(() -> start(rebuilt, image, "s3"))
                 .hasMessageContaining("'" + key + "' of an S3 WAL is missing")
-                .hasMessageContaining("freshet storage end-wal " + key + " --accept-loss");
+                .hasMessageContaining("freshet storage end-wal " + key + " --accept-loss --bucket 'file:");
         String[] command = {"end-wal", key, "--bucket", image.toUri().toString(), "--accept-loss"};
         Result requested = storage(Arrays.copyOf(command, 4));
         assertThat(requested.code()).as(requested.toString()).isEqualTo(1);

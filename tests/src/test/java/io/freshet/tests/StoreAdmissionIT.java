@@ -166,10 +166,9 @@ class StoreAdmissionIT {
     void lossIsAcceptedOnlyWithConfirmation() throws Exception {
         String cluster = run("data", "off", "a");
         run("data", "off", "b");
-        try (Stream<Path> objects = Files.walk(temp.resolve("store/data"))) {
-            Files.delete(objects.filter(Files::isRegularFile)
-                    .min(Comparator.comparing(object -> object.getFileName().toString()))
-                    .orElseThrow());
+        run("data", "off", "b");
+        for (Path object : dataObjects().subList(0, 2)) {
+            Files.delete(object);
         }
         String rejection = assertRejected("data", "off", false, "--accept-loss");
         String newest = rejection.substring(rejection.lastIndexOf(' ') + 1);
@@ -197,6 +196,61 @@ class StoreAdmissionIT {
         assertThat(rebuilt).isNotEqualTo(cluster);
         assertRejected("data", "off", false, cluster, rebuilt);
         assertThat(run("rebuilt", "off", "d")).isEqualTo(rebuilt);
+    }
+
+    @Test
+    void aNodeStartsWithOneDamagedObject() throws Exception {
+        String cluster = run("data", "async", "a");
+        Path owner = temp.resolve("store/meta/owner");
+        String intact = Files.readString(owner);
+        String storeId = intact.split(" ", -1)[4];
+        for (String damaged :
+                List.of("", intact.replace(cluster, altered(cluster)), intact.replace(storeId, altered(storeId)))) {
+            Files.writeString(owner, damaged);
+            BrokerServer.start(config("data", "async")).close();
+            assertThat(owner).hasContent(intact);
+        }
+        Path name = temp.resolve("store/meta/cluster");
+        String intactName = Files.readString(name);
+        Files.writeString(name, intactName.replace(cluster, altered(cluster)));
+        run("data", "async", "b");
+        Files.writeString(dataObjects().get(1), "truncated");
+        Files.writeString(name, "truncated");
+        BrokerServer.start(config("data", "async")).close();
+        assertThat(name).hasContent(intactName);
+    }
+
+    @Test
+    void aDamagedOwnerAdmitsNoOtherClusterAndNoOlderCopy() throws Exception {
+        run("data", "off", "a");
+        Path owner = Files.writeString(temp.resolve("store/meta/owner"), "freshet-store 2 later\n");
+        assertThatThrownBy(() -> BrokerServer.start(config("data", "off")).close())
+                .hasMessageContaining("newer version");
+        Files.writeString(owner, "fresh");
+        Files.delete(dataObjects().get(0));
+        assertRejected("data", "off", false, "an older copy");
+        MetadataFormat.format(
+                temp.resolve("second"),
+                MetadataFormat.newClusterId(Randomness.secure()),
+                1,
+                Uuid.randomUuid(),
+                "127.0.0.1",
+                9093);
+        assertRejected("second", "off", false, "may belong to another cluster");
+        assertThat(owner).hasContent("fresh");
+    }
+
+    private static String altered(String id) {
+        return (id.startsWith("0") ? "1" : "0") + id.substring(1);
+    }
+
+    /** The oldest first. */
+    private List<Path> dataObjects() throws IOException {
+        try (Stream<Path> objects = Files.walk(temp.resolve("store/data"))) {
+            return objects.filter(Files::isRegularFile)
+                    .sorted(Comparator.comparing(object -> object.getFileName().toString()))
+                    .toList();
+        }
     }
 
     private int storage(String command, String... words) {

@@ -51,4 +51,9 @@ public record StoreOwner(String clusterId, long lossAcceptedTo, StoreMark mark) 
                 where + " does not identify the owner of the object store in a format that this version supports."
                         + " Use a newer version. If the object is damaged, delete it, and a broker writes it again when it starts.");
     }
+
+    /** Whether {@code bytes} may be the owner in a later format. */
+    public static boolean isNewer(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8).matches("(?s)freshet-store [2-9] .*");
+    }
 }

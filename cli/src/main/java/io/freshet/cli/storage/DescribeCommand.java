@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
@@ -28,15 +27,8 @@ final class DescribeCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to describe.")
     String topic;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:8080",
-            description = "The HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
-    String http;
-
     @Mixin
-    HttpAuthenticationOptions authentication;
+    NodeOption nodeOption;
 
     @Option(names = "--partition", paramLabel = "N", defaultValue = "-1", description = "Describe only this partition.")
     int partition;
@@ -52,7 +44,7 @@ final class DescribeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodeClient node = new NodeClient(http, authentication);
+        NodeClient node = nodeOption.client();
         StorageResponses.Topic found = node.topic(topic);
         print.text(
                 "Topic %s, id %s, %d partitions",

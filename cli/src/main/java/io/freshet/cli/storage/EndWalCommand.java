@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "end-wal",
         description = {
-            "Ends the S3 or express WAL of a failed broker at a slot (a WAL object) that is lost, or whose stores cannot be restored.",
+            "Ends the S3 or express WAL of a failed broker at a slot (a WAL object) that is lost or damaged, or whose stores cannot be restored.",
             "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written."
         },
         mixinStandardHelpOptions = true)
@@ -99,7 +99,7 @@ final class EndWalCommand implements Callable<Integer> {
         report.losses().forEach(loss -> print.text("%s: %s", report.isEnded() ? "Lost" : "Would be lost", loss));
         if (!report.isEnded()) {
             print.text(
-                    "%s is missing, and %d later slots exist. Nothing was written: restore the object, or retry"
+                    "%s is missing or damaged, and %d later slots exist. Nothing was written: restore the object, or retry"
                             + " with --accept-loss to discard the records in this slot and in the later slots",
                     report.slot(), report.slotsBehind());
             return;

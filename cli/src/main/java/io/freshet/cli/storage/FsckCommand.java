@@ -2,7 +2,6 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -42,15 +41,8 @@ final class FsckCommand implements Callable<Integer> {
     @Mixin
     StoreOption storeOption;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:8080",
-            description = "The HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
-    String http;
-
     @Mixin
-    HttpAuthenticationOptions authentication;
+    NodeOption nodeOption;
 
     @Mixin
     WalStoreOption walStores;
@@ -138,7 +130,7 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private int verify() {
-        NodeClient node = new NodeClient(http, authentication);
+        NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
         String uri = storeOption.uri().orElse(overview.storageUri());
         try (OpenStore store = OpenStore.open(uri)) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.TopicMap;
@@ -36,15 +35,8 @@ final class MapCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:8080",
-            description = "The HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
-    String http;
-
     @Mixin
-    HttpAuthenticationOptions authentication;
+    NodeOption nodeOption;
 
     @Option(
             names = "--file",
@@ -58,7 +50,7 @@ final class MapCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<TopicMap.Entry> entries = entries(new NodeClient(http, authentication));
+        List<TopicMap.Entry> entries = entries(nodeOption.client());
         PrintWriter out = spec.commandLine().getOut();
         if (file == null) {
             out.println(TopicMap.format(entries));

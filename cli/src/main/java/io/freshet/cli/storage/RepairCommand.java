@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.WalRepair;
 import io.freshet.recovery.backup.Backup;
 import io.freshet.recovery.repair.Repair;
 import io.freshet.server.inspect.StorageResponses;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Lists the lost and damaged objects of a running cluster, and the offsets that cannot be recovered from them.",
+            "Lists the lost and damaged objects and WAL slots of a running cluster, and the offsets that cannot be recovered from them.",
             "Without --from or --accept-loss, it repairs only the copies of the metadata. Exit codes: 0 no damage remains, 1 damage remains, 2 could not run."
         },
         mixinStandardHelpOptions = true,
@@ -35,15 +35,8 @@ final class RepairCommand implements Callable<Integer> {
     @Mixin
     StoreOption storeOption;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:8080",
-            description = "The HTTP listener of a broker (default: ${DEFAULT-VALUE}).")
-    String http;
-
     @Mixin
-    HttpAuthenticationOptions authentication;
+    NodeOption nodeOption;
 
     @Option(names = "--from", paramLabel = "URI", description = "Copy the objects back from this backup.")
     @Nullable
@@ -52,7 +45,7 @@ final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--accept-loss",
             description =
-                    "Keep what is intact of the other objects, and permanently leave a gap at the listed offsets.")
+                    "Keep what is intact of the other objects, and permanently leave a gap at the listed offsets. End a failed broker's WAL at its lost slot.")
     boolean acceptLoss;
 
     @Option(
@@ -81,7 +74,7 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     private Repair.Report repair() {
-        NodeClient node = new NodeClient(http, authentication);
+        NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
         try (OpenStore store = OpenStore.open(storeOption.uri().orElse(overview.storageUri()));
                 OpenStore backup = from == null ? null : OpenStore.open(from);
@@ -117,7 +110,17 @@ final class RepairCommand implements Callable<Integer> {
             print.text(
                     "Save this list: tables do not report these offsets as lost, and a backfill of an upsert table can bring back rows that they deleted.");
         }
-        if (report.objects().isEmpty()) {
+        report.wals().forEach(this::describe);
+        if (!report.auditFailure().isEmpty()) {
+            print.text("The copies of the metadata were not repaired: %s", report.auditFailure());
+        }
+        boolean isOnlyObjects = report.wals().isEmpty() && report.auditFailure().isEmpty();
+        if (!isOnlyObjects && (acceptLoss || report.lost().isEmpty())) {
+            print.text(
+                    report.repaired()
+                            ? "Repaired. Brokers continue within 30 seconds; start any that have exited."
+                            : "Damage remains.");
+        } else if (report.objects().isEmpty()) {
             print.text(
                     deep
                             ? "All objects are intact."
@@ -141,5 +144,19 @@ final class RepairCommand implements Callable<Integer> {
                             ? "Copy the objects back with --from BACKUP"
                             : "The backup has no intact copy. Restore one from elsewhere");
         }
+    }
+
+    private void describe(WalRepair.BlockedWal wal) {
+        print.text("%s: %s", wal.slot(), wal.damage());
+        wal.lost().forEach(lost -> print.text("%s %s", acceptLoss ? "Lost" : "Unreadable", lost));
+        if (!wal.remedy().isEmpty()) {
+            print.text("%s", wal.remedy());
+            return;
+        }
+        print.text(
+                "%s the records of this slot and of all later slots, and new records reuse their offsets. The slot may have held records of other partitions too.",
+                acceptLoss
+                        ? "The repair discards"
+                        : "Restore the object if you can. Otherwise, --accept-loss discards");
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.backup.TopicRestore;
@@ -48,15 +47,8 @@ final class RestoreTopicCommand implements Callable<Integer> {
     @Option(names = "--accept-loss", description = "Leave a gap where the backup is damaged.")
     boolean acceptLoss;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:8080",
-            description = "The HTTP listener of a broker (default: ${DEFAULT-VALUE}).")
-    String http;
-
     @Mixin
-    HttpAuthenticationOptions authentication;
+    NodeOption nodeOption;
 
     @Mixin
     StoreOption storeOption;
@@ -84,7 +76,7 @@ final class RestoreTopicCommand implements Callable<Integer> {
     }
 
     private TopicRestore.Report restore() {
-        NodeClient node = new NodeClient(http, authentication);
+        NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
         try (OpenStore store = OpenStore.open(storeOption.uri().orElse(overview.storageUri()));
                 OpenStore backup = OpenStore.open(from);

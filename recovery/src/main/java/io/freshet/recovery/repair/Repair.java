@@ -10,6 +10,7 @@ import io.freshet.recovery.CheckedRead;
 import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.ParallelReads;
+import io.freshet.recovery.WalRepair;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.inspect.StorageResponses;
@@ -64,10 +65,17 @@ public final class Repair {
      *
      * @param lost the offsets that are gone if {@code repaired}, and otherwise those that accepting the loss would remove
      * @param damagedTables those that still lack a file
+     * @param wals those that brokers could not take over. Their lost offsets are used again
+     * @param auditFailure why the copies of the metadata are not known to be intact; empty if they are
      * @param repaired whether no known damage remains
      */
     public record Report(
-            List<DamagedObject> objects, List<LostRecords> lost, List<String> damagedTables, boolean repaired) {}
+            List<DamagedObject> objects,
+            List<LostRecords> lost,
+            List<String> damagedTables,
+            List<WalRepair.BlockedWal> wals,
+            String auditFailure,
+            boolean repaired) {}
 
     public Repair(RepairedCluster cluster, OpenStore store, Options options) {
         this.cluster = cluster;
@@ -90,13 +98,22 @@ public final class Repair {
         }
         List<DamagedObject> checkpoints = options.deep ? CheckpointRepair.run(store, options) : List.of();
         List<String> tables = TableRepair.run(audit.catalog(), store, options, all::add);
-        boolean areOthersIntact =
-                tables.isEmpty() && (options.acceptsLoss || checkpoints.stream().allMatch(DamagedObject::copiedBack));
+        boolean areOthersIntact = audit.failure().isEmpty()
+                && tables.isEmpty()
+                && (options.acceptsLoss || checkpoints.stream().allMatch(DamagedObject::copiedBack));
+        WalRepair walRepair = new WalRepair(cluster, store, cluster::partitionNames);
+        List<WalRepair.BlockedWal> wals = walRepair.find();
+        for (WalRepair.BlockedWal wal : wals) {
+            if (options.acceptsLoss) {
+                beforeLoss.accept(wal.lost());
+            }
+            areOthersIntact &= options.acceptsLoss && walRepair.end(wal);
+        }
         List<DamagedObject> objects = findAndCopyBack();
         all.addAll(checkpoints);
         all.addAll(objects);
         if (objects.isEmpty()) {
-            return new Report(all, List.of(), tables, areOthersIntact);
+            return new Report(all, List.of(), tables, wals, audit.failure(), areOthersIntact);
         }
         Set<Long> copied = ids(objects, true);
         Salvage salvage = new Salvage(
@@ -126,7 +143,7 @@ public final class Repair {
                     cluster::reserveObjectId,
                     written -> commit(written.object().objectId(), written.removed()));
         }
-        return new Report(all, lost, tables, writes && areOthersIntact);
+        return new Report(all, lost, tables, wals, audit.failure(), writes && areOthersIntact);
     }
 
     /** A merge between two pages yields a segment that overlaps its predecessors, and replaces them. */

@@ -122,10 +122,21 @@ public final class StoreAdmission {
         // opened here.
         Optional<StoreMark> known = MemberState.store(metadata.manifests().members());
         if (owner.stored().isEmpty()) {
-            owner = OwnerObject.read(opened.store());
+            owner = OwnerObject.readDespiteDamage(opened.store(), MetadataFormat.clusterId(directory()));
+        }
+        if (known.isPresent()
+                && owner.stored().isPresent()
+                && owner.clusterId().equals(Optional.of(MetadataFormat.clusterId(directory())))
+                && OwnerObject.isNearly(
+                        owner.stored().get().mark().storeId().toString(),
+                        known.get().storeId().toString())) {
+            owner = new OwnerObject(Optional.empty(), owner.mirrored(), true);
         }
         Found found = inspect(metadata);
         Claimant cluster = claimant(found.objects.size(), known);
+        if (owner.isDamaged() && known.isEmpty()) {
+            throw rejection.damagedOwner(owner.damagedKey());
+        }
         Optional<String> stranger = Optional.empty();
         if (found.objects.isEmpty()) {
             stranger = owner.clusterId().isEmpty() ? stranger(metadata) : ofPredecessor(metadata, cluster);
@@ -157,7 +168,7 @@ public final class StoreAdmission {
         boolean looksRight = OfflineObjectState.read(directory(), owner.lossAcceptedTo(), LOOKED_UP)
                 .filter(this::isAllThere)
                 .isPresent();
-        if (looksRight) {
+        if (looksRight && !owner.isDamaged()) {
             return;
         }
         PrometheusMeterRegistry unread = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -222,12 +233,17 @@ public final class StoreAdmission {
     private StoreMark own(Claimant cluster) {
         prove();
         Optional<StoreOwner> stored = owner.stored();
-        if (stored.isPresent()) {
-            return stored.get().mark();
+        StoreOwner wanted = stored.orElseGet(
+                () -> new StoreOwner(cluster.clusterId(), 0, cluster.store().orElseGet(this::newMark)));
+        if (owner.isDamaged()) {
+            String key = owner.rewrite(opened.store(), wanted);
+            LOG.warn(
+                    "{} in {} was damaged, and was written again from the metadata",
+                    key,
+                    opened.store().describe());
+            return wanted.mark();
         }
-        StoreOwner wanted =
-                new StoreOwner(cluster.clusterId(), 0, cluster.store().orElseGet(this::newMark));
-        if (OwnerObject.claim(opened.store(), wanted)) {
+        if (stored.isPresent() || OwnerObject.claim(opened.store(), wanted)) {
             return wanted.mark();
         }
         StoreOwner winner = OwnerObject.read(opened.store())
@@ -262,21 +278,23 @@ public final class StoreAdmission {
         }
     }
 
+    /** Tolerates one damaged object in a store that has an owner, unless the newest one is absent, as in an older copy. */
     private List<Long> missing(List<LiveObject> objects) {
         List<CompletableFuture<Optional<ObjectStat>>> stats = objects.stream()
                 .map(object -> opened.store().stat(ObjectKeys.dataKey(object.objectId())))
                 .toList();
+        long newestId = objects.stream().mapToLong(LiveObject::objectId).max().orElse(0);
+        boolean hasNewest = false;
         List<Long> missing = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             long sizeBytes = objects.get(i).sizeBytes();
-            boolean isThere = Waiting.on("the lookup of the newest objects", TIMEOUT, stats.get(i))
-                    .filter(stat -> stat.sizeBytes() == sizeBytes)
-                    .isPresent();
-            if (!isThere) {
+            Optional<ObjectStat> found = Waiting.on("the lookup of the newest objects", TIMEOUT, stats.get(i));
+            hasNewest |= found.isPresent() && objects.get(i).objectId() == newestId;
+            if (found.filter(stat -> stat.sizeBytes() == sizeBytes).isEmpty()) {
                 missing.add(objects.get(i).objectId());
             }
         }
-        return missing;
+        return hasNewest && missing.size() == 1 && owner.stored().isPresent() ? List.of() : missing;
     }
 
     /** The first object or WAL slot in the store. */

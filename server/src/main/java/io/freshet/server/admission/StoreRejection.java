@@ -124,4 +124,10 @@ record StoreRejection(String uri, String store) {
                 + "continue with this one: " + claim(clusterId)
                 + " --accept-loss 0");
     }
+
+    FreshetException damagedOwner(String key) {
+        return rejected("The object store " + store + " has a damaged object " + key
+                + ", and may belong to another cluster. Check " + FreshetKeys.STORAGE_URI
+                + ". If that object belongs to this cluster, delete it, and restart the broker");
+    }
 }

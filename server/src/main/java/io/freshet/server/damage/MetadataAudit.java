@@ -73,6 +73,7 @@ final class MetadataAudit {
      * Returns the damage that it has repaired, by key or prefix.
      *
      * @param isRequested whether an operator has started it
+     * @throws FreshetException FENCED if the store is not the cluster's
      */
     Map<String, String> run(boolean isRequested) {
         found.clear();
@@ -104,7 +105,7 @@ final class MetadataAudit {
         boolean mayClaim = isRequested && owner.isEmpty() && storedName.isEmpty();
         if (!isOwn && !mayClaim && (isTransferred || !hasName)) {
             throw new FreshetException(
-                    ErrorKind.INVALID,
+                    ErrorKind.FENCED,
                     StoreOwner.KEY + " in " + store.describe() + " does not identify cluster " + clusterId
                             + ". Check that the store is mounted and was not transferred. If it is the right one, delete that object and "
                             + MirrorKeys.CLUSTER + " if they exist, and run bin/freshet storage repair");

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints of {@code freshet storage repair}. The command writes the objects, and a broker commits them. */
 public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
@@ -48,8 +49,9 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     /**
      * @param rewritten the damage of the objects that were written again from the metadata, by key or prefix
      * @param catalog the entries of the built-in table catalog
+     * @param failure why the audit did not complete; empty if it did
      */
-    public record Audit(Map<String, String> rewritten, Map<String, String> catalog) {}
+    public record Audit(Map<String, String> rewritten, Map<String, String> catalog, String failure) {}
 
     public void register() {
         context.endpoints()
@@ -67,10 +69,7 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 "/api/storage/audit",
                 Permission.cluster(AclOperation.ALTER),
                 HttpRoutes.jsonOn(
-                        Runnable::run,
-                        call -> audit.auditMetadata(true)
-                                .thenApply(rewritten -> new Audit(
-                                        rewritten, context.metadata().catalog().startingWith("")))));
+                        Runnable::run, call -> audit.auditMetadata(true).handle(this::audited)));
         routes.post(
                 "/api/storage/repairs/ids",
                 ALTER,
@@ -82,6 +81,19 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                                 .thenApply(ids -> new ObjectIds(List.of(ids.first())))));
         routes.withBodyLimit(4 << 20)
                 .post("/api/storage/repairs", ALTER, HttpRoutes.jsonOn(Runnable::run, this::repair));
+    }
+
+    /** Only a store that is not the cluster's prevents the repair of data. */
+    private Audit audited(Map<String, String> rewritten, @Nullable Throwable error) {
+        Map<String, String> catalog = context.metadata().catalog().startingWith("");
+        if (error == null) {
+            return new Audit(rewritten, catalog, "");
+        }
+        FreshetException failure = FreshetException.of(error);
+        if (failure.kind() == ErrorKind.FENCED) {
+            throw new FreshetException(ErrorKind.INVALID, String.valueOf(failure.getMessage()), failure);
+        }
+        return new Audit(Map.of(), catalog, String.valueOf(failure.getMessage()));
     }
 
     private CompletableFuture<ObjectIds> damaged() {

@@ -191,8 +191,8 @@ public final class SlotObjects implements SlotFormat {
 
     private static String corruption(SlotKey key, String how) {
         return "Slot '" + keyOf(key) + "' is corrupt: " + how
-                + ". Check the store, and restore the object from a previous version or a replica. If there is none, save a copy,"
-                + " delete it, and discard its records and all later ones with: bin/freshet storage end-wal "
-                + keyOf(key);
+                + ". Check the store, and restore the object from a previous version or a replica. If there is none,"
+                + " discard its records and all later ones with bin/freshet storage repair, or if no broker is running, with:"
+                + " bin/freshet storage end-wal " + keyOf(key) + " --accept-loss --bucket URI";
     }
 }

@@ -33,7 +33,7 @@ final class Judge implements Closeable {
     private static final String LOGGED_ERROR = "\\A\\S+: [^\\n]*ERROR (?![^\\n]*(LEAK|Uncaught))";
 
     private static final Pattern REMEDY = Pattern.compile(
-            "bin/freshet storage (claim --bucket \\S+ --cluster-id \\S+ --(accept-loss|from) [\\w-]+|end-wal wal/[\\w/]+)");
+            "bin/freshet storage (claim --bucket \\S+ --cluster-id \\S+ --accept-loss \\d+|end-wal \\S+ --accept-loss --bucket '\\S+')");
 
     private final Plan plan;
     private final Damage damage;
@@ -200,7 +200,11 @@ final class Judge implements Closeable {
                 for (int id : exited) {
                     cluster.node(id).awaitExit();
                     String error = cluster.node(id).output().replaceFirst("(?ms).*^freshet: ", "");
-                    boolean deletes = error.contains(object.key()) && error.contains("delete it");
+                    // A flipped version number looks like a later format.
+                    boolean deletes = damage.kind() == Damage.Kind.META
+                            && damage.effect() == Damage.Effect.FLIP
+                            && error.contains(object.key())
+                            && error.contains("delete it");
                     Matcher remedy = REMEDY.matcher(error);
                     boolean hasCommand = remedy.find();
                     if (!deletes && !hasCommand) {
@@ -221,7 +225,7 @@ final class Judge implements Closeable {
 
     private void runRemedy(String command, Contents contents) throws IOException {
         boolean endsWal = command.startsWith("end-wal");
-        String[] arguments = (endsWal ? command + " --bucket " + storeUri + " --accept-loss" : command).split(" ", -1);
+        String[] arguments = command.split(" ", -1);
         JsonNode result = Commands.storage(arguments).expect(0).json();
         report.outcome("the start needed " + arguments[0]);
         if (endsWal) {
@@ -230,6 +234,10 @@ final class Judge implements Closeable {
                     .isEqualTo("s3");
             long slots = result.required("slotsBehind").asLong() + 1;
             contents.truncate(rare.ledger.partitions.get(0), rare.ledger.endOffset(0) - slots);
+        } else {
+            assertThat(damage.effect())
+                    .as("damage that looks like an older copy of the store")
+                    .isEqualTo(Damage.Effect.DELETE);
         }
     }
 

@@ -143,7 +143,8 @@ final class WalEnd {
     }
 
     static String howToDiscard(WalState wal, long fromSlot) {
-        return "If that is not possible, discard the records that cannot be read and all later ones with: bin/freshet storage end-wal "
+        return "If that is not possible, discard the records that cannot be read and all later ones with"
+                + " bin/freshet storage repair, or if no broker is running, with: bin/freshet storage end-wal "
                 + key(wal, fromSlot) + " --accept-loss --bucket URI";
     }
 
