@@ -23,11 +23,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine;
 
@@ -116,24 +118,35 @@ final class BackupFixture {
     /** Waits until the mirror of the node "original" has the commits of all acknowledged records. */
     void awaitMirrored(Admin admin) throws Exception {
         Map<TopicPartition, OffsetSpec> all = new HashMap<>();
-        admin.listTopics(new ListTopicsOptions().listInternal(true))
+        Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
-                .get()
-                .forEach(topic -> all.put(new TopicPartition(topic, 0), OffsetSpec.latest()));
-        long total = admin.listOffsets(all).all().get().values().stream()
-                .mapToLong(end -> end.offset())
-                .sum();
+                .get();
+        Map<String, TopicDescription> topics =
+                admin.describeTopics(names).allTopicNames().get();
+        topics.forEach((name, topic) -> topic.partitions()
+                .forEach(each -> all.put(new TopicPartition(name, each.partition()), OffsetSpec.latest())));
+        var ends = admin.listOffsets(all).all().get();
         String clusterId = admin.describeCluster().clusterId().get();
         try (OpenStore store = OpenStore.open(uri("original-store"));
                 MirrorCopy mirror =
                         new MirrorCopy(new ObjectMirrorStore(store.writable()), clusterId, directory.resolve("seen"))) {
-            await().atMost(Duration.ofSeconds(60)).pollInSameThread().until(() -> {
-                MirroredState state = mirror.readToEnd();
-                return state.manifests().streamIds(-1, 1000).stream()
-                                .mapToLong(state::endOffset)
-                                .sum()
-                        >= total;
-            });
+            await("the upload of all records")
+                    .atMost(Duration.ofSeconds(60))
+                    .pollInSameThread()
+                    .until(() -> {
+                        MirroredState state = mirror.readToEnd();
+                        return ends.entrySet().stream()
+                                .allMatch(end -> end.getValue().offset()
+                                        <= state
+                                                .manifests()
+                                                .streamId(
+                                                        topics.get(end.getKey().topic())
+                                                                .topicId(),
+                                                        end.getKey().partition())
+                                                .stream()
+                                                .map(state::endOffset)
+                                                .sum());
+                    });
         }
     }
 

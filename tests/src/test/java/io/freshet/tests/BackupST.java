@@ -36,6 +36,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RunsAlone
 class BackupST {
     private static final String TOPIC = "checked";
+    private static final String GROUP = "transactors-" + TOPIC + "-transactions";
     private static final int PARTITIONS = 4;
 
     /** What was acknowledged this long before a point must be in it: many upload intervals, because the machine may be busy. */
@@ -62,7 +65,7 @@ class BackupST {
     @Test
     void theRestoredClusterHasTheHistoryUpToTheStatedPoint() throws Exception {
         System.out.println("seed " + seed);
-        Path bucket = directory.resolve("bucket");
+        Path bucket = directory.resolve("original-store");
         Map<String, String> settings = Map.of(
                 "storage.uri", "file://" + bucket,
                 "storage.upload.interval.ms", "200",
@@ -86,8 +89,11 @@ class BackupST {
             long startMs;
             try (Workload workload = options.start(history)) {
                 startMs = System.currentTimeMillis();
+                awaitUploadedCommit(cluster, workload);
                 backUpWithKills(s3, bucket);
-                assertThat(workload.finish(Duration.ofSeconds(60))).isEmpty();
+                assertThat(workload.finish(Duration.ofSeconds(60)))
+                        .as("seed %d: problems of the workload", seed)
+                        .isEmpty();
                 cluster.ids().forEach(cluster::kill);
             }
             Utils.delete(bucket.toFile());
@@ -95,9 +101,10 @@ class BackupST {
             cluster.ids().forEach(cluster::start);
             cluster.awaitReady();
 
-            assertNoGroupIsAhead(cluster, report.get("endOffsets"));
+            assertNoGroupIsAhead(cluster, report);
             Path reads = directory.resolve("reads.jsonl");
             assertThat(Workload.readAll(cluster.bootstrap(), TOPIC, PARTITIONS, reads, Duration.ofSeconds(60)))
+                    .as("seed %d: the restored topics were read to their ends", seed)
                     .isTrue();
             long certainMs = report.at("/point/timeMs").asLong() - UPLOAD_DELAY_MS - startMs;
             Checker.Verdict verdict = check(history, reads, report.get("endOffsets"), certainMs * 1_000_000);
@@ -105,9 +112,33 @@ class BackupST {
             assertThat(verdict.isGood())
                     .as("seed %d: %s", seed, verdict.findings())
                     .isTrue();
-            assertThat(certainMs).isPositive();
-            assertThat(verdict.totals().acked()).isGreaterThan(100);
+            assertThat(certainMs)
+                    .as("milliseconds of load that the point must have")
+                    .isPositive();
+            assertThat(verdict.totals().acked())
+                    .as("acknowledged records in the point")
+                    .isGreaterThan(100);
         }
+    }
+
+    /** The transactors have short lives and timeouts, so on a busy machine their group can rebalance for long before its first commit. */
+    private void awaitUploadedCommit(Cluster cluster, Workload workload) throws Exception {
+        try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(offsets(admin))
+                            .as(
+                                    "seed %d: offsets of %s before the backup; client errors %s",
+                                    seed, GROUP, workload.errors())
+                            .isNotEmpty());
+            workload.awaitRecords(101);
+            new BackupFixture(directory).awaitMirrored(admin);
+        }
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(Admin admin) throws Exception {
+        return admin.listConsumerGroupOffsets(GROUP)
+                .partitionsToOffsetAndMetadata()
+                .get();
     }
 
     /** Each process is killed at a random time after it has begun its first round, or when that round has ended. */
@@ -216,11 +247,13 @@ class BackupST {
         return builder.start();
     }
 
-    private static void assertNoGroupIsAhead(Cluster cluster, JsonNode ends) throws Exception {
+    private void assertNoGroupIsAhead(Cluster cluster, JsonNode report) throws Exception {
+        JsonNode ends = report.get("endOffsets");
         try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
-            assertThat(admin.listConsumerGroupOffsets("transactors-" + TOPIC + "-transactions")
-                            .partitionsToOffsetAndMetadata()
-                            .get())
+            assertThat(offsets(admin))
+                    .as(
+                            "seed %d: restored offsets of %s, which had committed before the point; moves %s, end offsets %s",
+                            seed, GROUP, report.get("clampedOffsets"), ends)
                     .isNotEmpty()
                     .allSatisfy((partition, committed) -> assertThat(committed.offset())
                             .isLessThanOrEqualTo(ends.get(partition.toString()).asLong()));
