@@ -72,6 +72,9 @@ public final class FreshetVersion {
     /** Express WALs on the disks of voters, and a recorded default WAL. */
     public static final short REPLICATED_WAL = PAGED_INDEXES;
 
+    /** Brokers report overdue uploads, which earlier releases would take for the name of a WAL. */
+    public static final short LATE_UPLOADS = PAGED_INDEXES;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, PAGED_INDEXES);
 

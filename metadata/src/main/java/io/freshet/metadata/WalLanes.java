@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The WALs that may hold a broker's records that are not yet uploaded, and the store that holds its objects.
  *
  * <p>In the log and on the wire it is one list of strings: the names, then {@code block@} with the mark of the block WAL and {@code store@}
- * with that of the store, and {@code settled@} with the settled offset. Versions that only support names preserve and ignore these entries,
+ * with that of the store, {@code settled@} and {@code late@}. Versions that only support names preserve and ignore these entries,
  * because they only look up lanes by name or read the first entry.
  *
  * @param names the lanes that may hold records. The first one may hold those of topics that specify no lane, or one that is not among them
@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param store the object store; null if an older version registered the broker
  * @param settledOffset a metadata offset as of which the block WAL holds only uploaded records of topics that use another lane;
  *     {@link #NOT_SETTLED} if the broker has reported none. Set only from {@link FreshetVersion#SCALE} on
+ * @param lateSinceMs the time from which records may not be uploaded, while uploads are overdue; otherwise {@link #NOT_LATE}
  */
 public record WalLanes(
         List<String> names,
         @Nullable BlockWalMark block,
         @Nullable StoreMark store,
-        long settledOffset) {
+        long settledOffset,
+        long lateSinceMs) {
+    public static final long NOT_LATE = -1;
     public static final long NOT_SETTLED = -1;
 
     /** Name of the lane that only its own broker can read. */
@@ -33,35 +36,44 @@ public record WalLanes(
     public static final String S3 = "s3";
     public static final String EXPRESS = "express";
 
-    public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED);
+    public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED, NOT_LATE);
 
     private static final String BLOCK_MARK = BLOCK + "@";
     private static final String STORE_MARK = "store@";
     private static final String SETTLED = "settled@";
+    private static final String LATE = "late@";
 
     public WalLanes {
         names = List.copyOf(names);
     }
 
     public static WalLanes of(List<String> names) {
-        return new WalLanes(names, null, null, NOT_SETTLED);
+        return new WalLanes(names, null, null, NOT_SETTLED, NOT_LATE);
     }
 
     /** The same broker with other lanes. */
     public WalLanes named(List<String> newNames) {
-        return new WalLanes(newNames, block, store, settledOffset);
+        return new WalLanes(newNames, block, store, settledOffset, lateSinceMs);
     }
 
     public WalLanes with(@Nullable BlockWalMark newBlock) {
-        return new WalLanes(names, newBlock, store, settledOffset);
+        return new WalLanes(names, newBlock, store, settledOffset, lateSinceMs);
     }
 
     public WalLanes in(@Nullable StoreMark newStore) {
-        return new WalLanes(names, block, newStore, settledOffset);
+        return new WalLanes(names, block, newStore, settledOffset, lateSinceMs);
     }
 
     public WalLanes settledAt(long offset) {
-        return new WalLanes(names, block, store, offset);
+        return new WalLanes(names, block, store, offset, lateSinceMs);
+    }
+
+    public WalLanes lateSince(long timeMs) {
+        return new WalLanes(names, block, store, settledOffset, timeMs);
+    }
+
+    public boolean isLate() {
+        return lateSinceMs != NOT_LATE;
     }
 
     /** Whether any broker can take over a WAL of this lane. */
@@ -91,6 +103,9 @@ public record WalLanes(
         if (settledOffset != NOT_SETTLED) {
             entries.add(SETTLED + settledOffset);
         }
+        if (isLate()) {
+            entries.add(LATE + lateSinceMs);
+        }
         return entries;
     }
 
@@ -100,6 +115,7 @@ public record WalLanes(
         BlockWalMark block = null;
         StoreMark store = null;
         long settledOffset = NOT_SETTLED;
+        long lateSinceMs = NOT_LATE;
         for (String entry : entries) {
             if (entry.startsWith(BLOCK_MARK)) {
                 block = BlockWalMark.decode(entry.substring(BLOCK_MARK.length()))
@@ -108,10 +124,12 @@ public record WalLanes(
                 store = StoreMark.decode(entry.substring(STORE_MARK.length())).orElse(store);
             } else if (entry.startsWith(SETTLED)) {
                 settledOffset = Long.parseLong(entry.substring(SETTLED.length()).split(":", 2)[0]);
+            } else if (entry.startsWith(LATE)) {
+                lateSinceMs = Long.parseLong(entry.substring(LATE.length()).split(":", 2)[0]);
             } else {
                 names.add(entry);
             }
         }
-        return new WalLanes(names, block, store, settledOffset);
+        return new WalLanes(names, block, store, settledOffset, lateSinceMs);
     }
 }

@@ -193,6 +193,7 @@ final class BrokerWiring {
                 opened.add("object audit", new ObjectAudit(config, runtime, quorum.store, quorum.mark, quorum.node));
         QuorumMetadata manifests = new QuorumMetadata(quorum.node, audit::suspect);
         StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
+        opened.add("reports of late uploads", CoordinatorHistory.watch(config, runtime, streams, notes::late)::cancel);
 
         KafkaWiring kafka = new KafkaWiring(
                 config,

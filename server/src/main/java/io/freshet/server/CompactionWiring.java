@@ -11,6 +11,7 @@ import io.freshet.broker.retention.Retention;
 import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
+import io.freshet.metadata.Manifests;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumMetadata;
@@ -89,6 +90,8 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
         if (!new CleanerConfig(config.kafka()).enableCleaner) {
             return partition -> false;
         }
+        CoordinatorHistory history = new CoordinatorHistory(
+                CoordinatorHistory.durationMs(config), runtime.clock()::wallMs, this::isAnyBrokerBehind);
         LogCleaner cleaning = new LogCleaner(
                 () -> CleaningConfig.of(new CleanerConfig(liveValues)),
                 parts(
@@ -97,12 +100,18 @@ record CompactionWiring(ServerConfig config, NodeRuntime runtime, Around around)
                         around.streams::isOverloaded,
                         opened),
                 partitions::open,
-                topic -> CoordinatorHistory.keep(
-                        CoordinatorHistory.durationMs(config), topic, topicConfigs.apply(topic)),
+                topic -> history.keep(topic, topicConfigs.apply(topic)),
                 around.guard,
                 around.streams::uploadNow);
         opened.add("log compaction", cleaning).start();
         return cleaning::isCleaning;
+    }
+
+    private boolean isAnyBrokerBehind() {
+        Manifests manifests = around.metadata.node().manifests();
+        return around.metadata.node().image().cluster().brokers().keySet().stream()
+                .flatMap(id -> manifests.member(id).stream())
+                .anyMatch(member -> CoordinatorHistory.isBehind(manifests, member));
     }
 
     private static LedStream led(Partition partition, LogConfig topic, BooleanSupplier isBeingCleaned) {

@@ -189,6 +189,11 @@ public final class StreamStorage implements AutoCloseable {
         return uploader.uploadNow();
     }
 
+    /** See {@link Uploader#lagMs}. */
+    public long uploadLagMs() {
+        return uploader.lagMs();
+    }
+
     private CompletableFuture<?> uploadInBackground() {
         return uploader.uploadNow().whenComplete((nothing, error) -> {
             if (error != null) {

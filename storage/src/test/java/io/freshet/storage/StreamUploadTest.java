@@ -66,6 +66,20 @@ class StreamUploadTest extends OneBrokersStorage {
     }
 
     @Test
+    void reportsTheLagOfAStalledUpload() {
+        fixture.config = fixture.config.withUpload(100_000, 5_000);
+        TestOwner owner = startWith(1);
+        fixture.store.transport(new Down());
+        fixture.sim.advance(20_000);
+        append(owner, 1);
+        fixture.sim.advance(20_000);
+        assertThat(fixture.storage().uploadLagMs()).isBetween(40_000L, 41_000L);
+        fixture.store.transport(new Up());
+        fixture.sim.advance(60_000);
+        assertThat(fixture.storage().uploadLagMs()).isZero();
+    }
+
+    @Test
     void putsLargeRunsIntoObjectsOfTheirOwn() {
         fixture.config = fixture.config.withObjects(20_000, 10_000, 4096);
         fixture.start();

@@ -2,6 +2,7 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
@@ -9,6 +10,8 @@ import io.freshet.recovery.backup.Backup;
 import io.freshet.recovery.backup.BackupPoint;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
+import io.freshet.tests.kit.store.Fault;
+import io.freshet.tests.kit.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsistentPointsST {
     private static final TopicPartition IN = new TopicPartition("in", 0);
     private static final int PARTITIONS = 3;
+    private static final String UNVERIFIED = "may be ahead";
     private static final int POINTS = 6;
     private static final int PER_POINT = 30;
 
@@ -53,6 +57,71 @@ class ConsistentPointsST {
     @Test
     void version2() throws Exception {
         check((short) 2);
+    }
+
+    /** Only transaction 1 writes to the stalled broker. The later ones are large enough to cause log compaction. */
+    @Test
+    void aBrokerWithStalledUploads() throws Exception {
+        BackupFixture fixture = new BackupFixture(directory);
+        try (Store store = Store.start(directory, "original-store");
+                Store stalled = store.newEndpoint();
+                Cluster cluster = Cluster.of(directory.resolve("nodes"), 2)
+                        .environment(store.credentials())
+                        .settings(Map.of(
+                                "balance.enabled",
+                                "false",
+                                "wal.lanes",
+                                "block",
+                                "wal.lane",
+                                "block",
+                                "storage.upload.interval.ms",
+                                "200",
+                                "log.cleaner.backoff.ms",
+                                "500",
+                                "offsets.topic.num.partitions",
+                                "1",
+                                "transaction.state.log.num.partitions",
+                                "1"))
+                        .nodeSettings(node -> Map.of("storage.uri", (node.id() == 2 ? stalled : store).uri()))
+                        .start();
+                Admin admin = new Clients(cluster.bootstrap()).admin()) {
+            cluster.awaitReady();
+            Map<Integer, List<Integer>> first = Map.of(0, List.of(1));
+            Map<String, String> compact = Map.of("cleanup.policy", "compact");
+            admin.createTopics(List.of(
+                            new NewTopic("__consumer_offsets", first).configs(compact),
+                            new NewTopic("__transaction_state", first).configs(compact),
+                            new NewTopic("in", first),
+                            new NewTopic("rare", Map.of(0, List.of(2)))))
+                    .all()
+                    .get();
+            Clients clients = new Clients(cluster.bootstrap());
+            try (KafkaProducer<byte[], byte[]> job = clients.producer(Map.of("transactional.id", "j".repeat(30_000)));
+                    KafkaConsumer<byte[], byte[]> member = clients.consumer(Map.of("group.id", "job"))) {
+                job.initTransactions();
+                fixture.awaitMirrored(admin);
+                stalled.inject(Fault.SLOW_DOWN);
+                for (int n = 0; n < PER_POINT; n++) {
+                    job.beginTransaction();
+                    job.send(new ProducerRecord<>(n == 1 ? "rare" : "in", new byte[1]))
+                            .get();
+                    job.sendOffsetsToTransaction(Map.of(IN, new OffsetAndMetadata(n + 1)), member.groupMetadata());
+                    job.commitTransaction();
+                }
+            }
+            Threads.pause(Duration.ofSeconds(15)); // no compaction may happen
+            fixture.backup().success();
+
+            assertThat(fixture.restore("restored").success())
+                    .contains("job in in-0 from 30 to 1.")
+                    .doesNotContain(UNVERIFIED);
+
+            stalled.heal();
+            await().atMost(Duration.ofSeconds(90))
+                    .until(() -> cluster.log(1).contains("__transaction_state-0 from offset"));
+            fixture.backup().success();
+            assertThat(fixture.restore("healed").success()).doesNotContain("moved back", UNVERIFIED);
+        }
     }
 
     private void check(short version) throws Exception {
@@ -142,6 +211,9 @@ class ConsistentPointsST {
         fixture.settings.put("storage.upload.interval.ms", "8000");
         String report = fixture.restore(node, "--at", point.time().toString(), "--initial-controllers", voter)
                 .success();
+        if (point.number() <= POINTS - 2) {
+            assertThat(report).doesNotContain(UNVERIFIED);
+        }
         try (EmbeddedServer server = fixture.start(node);
                 KafkaConsumer<byte[], byte[]> consumer = new Clients(server.bootstrap())
                         .consumer(Map.of(

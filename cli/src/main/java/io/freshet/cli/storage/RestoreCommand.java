@@ -182,7 +182,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 ? "Lost, because the backup is damaged: %s"
                                 : "Missing or damaged in the backup, without loss: %s",
                         damage));
-        backup.notes().forEach(print::text);
+        backup.notes().forEach(note -> print.text("%s", note));
         print.text("Restart all clients, because offsets are reused.");
     }
 

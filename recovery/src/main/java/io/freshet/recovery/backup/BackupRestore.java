@@ -197,6 +197,7 @@ public final class BackupRestore {
             records.addAll(tables.records());
             records.addAll(RestoredRegistry.complete(state, backup, target));
             List<String> notes = new ArrayList<>(Detachment.notes(state));
+            notes.addAll(clamps.notes());
             notes.addAll(tables.notes());
             notes.addAll(undo.notes());
 

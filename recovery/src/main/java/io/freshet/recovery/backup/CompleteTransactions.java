@@ -26,6 +26,7 @@ final class CompleteTransactions {
     private final Map<Integer, Long> uploadedMs = new HashMap<>();
 
     private final Map<Long, Set<Integer>> brokersByProducer = new HashMap<>();
+    private final Set<Integer> behind = new HashSet<>();
     private long compactedMs = -1;
 
     /**
@@ -80,6 +81,12 @@ final class CompleteTransactions {
     /** Notes that {@code __transaction_state} lacks records from before this time. */
     void compacted(long timeMs) {
         compactedMs = Math.max(compactedMs, timeMs);
+    }
+
+    /** Notes that log compaction may not have waited for the broker's records from this time on. */
+    void mayBeBehind(int brokerId, long sinceMs) {
+        behind.add(brokerId);
+        uploadedMs.computeIfPresent(brokerId, (id, markerMs) -> Math.max(markerMs, sinceMs));
     }
 
     /** Called for the records of {@code __transaction_state} in order. */
@@ -154,6 +161,33 @@ final class CompleteTransactions {
                 && (!isDecidedBy(producer.first, commit) || isUploaded(producer, commit));
     }
 
+    /** Whether log compaction has removed the list of the transaction's partitions. */
+    boolean lacksDecision(Commit commit) {
+        TxnTransitMetadata first = producer(commit.producerId).first;
+        return first == null ? commit.timeMs <= compactedMs + Marker.CLOCK_SKEW_MS : isDecidedBy(first, commit);
+    }
+
+    /** Whether no broker can lack output of such a transaction, whichever partitions it had. */
+    boolean isProven(Commit commit) {
+        return unproven(commit, uploadedMs.keySet()).stream()
+                .noneMatch(id -> isRecent(commit.timeMs) || behind.contains(id));
+    }
+
+    /** Those of the brokers that have uploaded neither this transaction's marker nor a later one. */
+    private Set<Integer> unproven(Commit commit, Set<Integer> brokers) {
+        Producer producer = producer(commit.producerId);
+        Set<Integer> unproven = new HashSet<>(brokers);
+        unproven.removeIf(id -> id == producer.coordinatorId
+                || uploadedMs.getOrDefault(id, -1L) > commit.timeMs + Marker.CLOCK_SKEW_MS);
+        for (TopicPartition name : producer.partitions) {
+            OutputPartition partition = Objects.requireNonNull(partitions.get(name));
+            if (has(partition, commit.producerId, commit.earliest, commit.timeMs)) {
+                unproven.remove(partition.brokerId());
+            }
+        }
+        return unproven;
+    }
+
     /** Whether the coordinator had decided the transaction when it wrote this state. */
     private static boolean isDecidedBy(TxnTransitMetadata state, Commit commit) {
         return switch (state.txnState()) {
@@ -166,17 +200,16 @@ final class CompleteTransactions {
     /** For a transaction whose list of partitions was removed by log compaction. */
     private boolean isUploaded(Producer producer, Commit commit) {
         Set<Integer> unproven =
-                new HashSet<>(brokersByProducer.computeIfAbsent(commit.producerId, this::possibleBrokers));
-        unproven.removeIf(id -> id == producer.coordinatorId
-                || uploadedMs.getOrDefault(id, -1L) > commit.timeMs + Marker.CLOCK_SKEW_MS);
+                unproven(commit, brokersByProducer.computeIfAbsent(commit.producerId, this::possibleBrokers));
         Set<Integer> stuck = new HashSet<>();
         boolean isRecent = isRecent(commit.timeMs);
         for (TopicPartition name : producer.partitions) {
             OutputPartition partition = Objects.requireNonNull(partitions.get(name));
             Long behindSinceMs = producer.behindSinceMs.get(name);
             if (has(partition, commit.producerId, commit.earliest, commit.timeMs)) {
-                unproven.remove(partition.brokerId());
-            } else if ((partition.isOpen(commit.producerId) && (isRecent || !commit.marker.hasTime()))
+                continue;
+            }
+            if ((partition.isOpen(commit.producerId) && (isRecent || !commit.marker.hasTime()))
                     || (behindSinceMs != null && isRecent)) {
                 return false;
             } else if (partition.isStranded() || (behindSinceMs != null && !isRecent(behindSinceMs))) {

@@ -37,7 +37,12 @@ final class GroupPositions implements OffsetClamps.Positions {
     /** Those whose earlier commits may have been removed by log compaction. */
     private final Set<OffsetCommitKey> unresolved = new HashSet<>();
 
-    private long replayedCount;
+    private final UnverifiedGroups unverified;
+
+    private long nextOffset;
+
+    /** The offset after the last gap in the log. */
+    private long gapEndOffset = -1;
 
     /**
      * @param order later records have higher values
@@ -56,6 +61,7 @@ final class GroupPositions implements OffsetClamps.Positions {
     GroupPositions(CompleteTransactions transactions, int leaderEpoch) {
         this.transactions = transactions;
         this.leaderEpoch = leaderEpoch;
+        this.unverified = new UnverifiedGroups(transactions);
     }
 
     @Override
@@ -65,7 +71,8 @@ final class GroupPositions implements OffsetClamps.Positions {
 
     @Override
     public void replay(RecordBatch batch, long offset, CoordinatorRecord replayed) {
-        boolean followsGap = offset != replayedCount++;
+        advance(offset);
+        boolean followsGap = gapEndOffset >= 0;
         if (!(replayed.key() instanceof OffsetCommitKey key)) {
             return;
         }
@@ -80,8 +87,6 @@ final class GroupPositions implements OffsetClamps.Positions {
         Map<OffsetCommitKey, Commit> commits = batch.isTransactional()
                 ? pendingByProducer.computeIfAbsent(batch.producerId(), absent -> new LinkedHashMap<>())
                 : committed;
-        boolean isSettled = LeaderEras.hasNext(batch.partitionLeaderEpoch())
-                && LeaderEras.next(batch.partitionLeaderEpoch()) <= leaderEpoch;
         commits.put(
                 key,
                 new Commit(
@@ -89,26 +94,45 @@ final class GroupPositions implements OffsetClamps.Positions {
                         (OffsetCommitValue) value.message(),
                         value.version(),
                         batch.producerEpoch(),
-                        isSettled,
+                        isSettled(batch),
                         followsGap));
+    }
+
+    private void advance(long offset) {
+        if (offset > nextOffset) {
+            gapEndOffset = offset;
+        }
+        nextOffset = offset + 1;
+    }
+
+    private boolean isSettled(RecordBatch batch) {
+        return LeaderEras.hasNext(batch.partitionLeaderEpoch())
+                && LeaderEras.next(batch.partitionLeaderEpoch()) <= leaderEpoch;
     }
 
     @Override
     public void endTransaction(RecordBatch marker, boolean isCommitted) {
-        replayedCount++;
+        advance(marker.baseOffset());
         long producerId = marker.producerId();
         Map<OffsetCommitKey, Commit> pending =
                 Objects.requireNonNullElse(pendingByProducer.remove(producerId), Map.of());
         Marker written = new Marker(marker.producerEpoch(), marker.maxTimestamp());
         Marker previous = Objects.requireNonNullElse(lastMarkers.put(producerId, written), new Marker(-1, 0));
-        if (!isCommitted || (pending.isEmpty() && !transactions.isRecent(written.timeMs()))) {
+        if (!isCommitted) {
             return;
         }
         int epochBefore =
                 pending.values().stream().mapToInt(Commit::producerEpoch).max().orElse(previous.producerEpoch());
         Marker place = written.producerEpoch() > epochBefore ? Marker.of(written.producerEpoch()) : written;
-        if (!transactions.includes(new CompleteTransactions.Commit(
-                producerId, place, place.earliest(previous.timeMs()), written.timeMs()))) {
+        var ended =
+                new CompleteTransactions.Commit(producerId, place, place.earliest(previous.timeMs()), written.timeMs());
+        if (!isSettled(marker)) {
+            long firstOffset =
+                    pending.values().stream().mapToLong(Commit::order).min().orElse(0);
+            unverified.add(
+                    ended, pending.keySet().stream().map(OffsetCommitKey::group).toList(), gapEndOffset >= firstOffset);
+        }
+        if ((!pending.isEmpty() || transactions.isRecent(written.timeMs())) && !transactions.includes(ended)) {
             incompleteProducers.add(producerId);
         }
         pending.forEach(
@@ -139,6 +163,10 @@ final class GroupPositions implements OffsetClamps.Positions {
                 unresolved.add(key);
             }
         }
+    }
+
+    Set<String> unverifiedGroups() {
+        return unverified.find();
     }
 
     /** Whether an offset must move back to a commit that only an earlier point can have. */

@@ -14,7 +14,9 @@ import io.freshet.storage.format.ObjectFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -40,7 +42,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  *
  * @param records the commits of the objects with those segments
  */
-record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offsets) {
+record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offsets, Set<String> unverifiedGroups) {
     /** The offsets of the restored partitions. */
     interface Bounds {
         TopicsImage topics();
@@ -77,7 +79,7 @@ record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offs
             Consumer<Predicate<RestoredLogs>> earlierPoints,
             long firstObjectId,
             long timeMs) {
-        OffsetClamps clamps = new OffsetClamps(new ArrayList<>(), new ArrayList<>());
+        OffsetClamps clamps = new OffsetClamps(new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
         BiFunction<RestoredLogs, Long, GroupPositions> groups = (point, streamId) -> replay(
                 point,
                 streamId,
@@ -85,6 +87,7 @@ record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offs
         Map<Long, GroupPositions> deferred = new TreeMap<>();
         for (long streamId : logs.streams(Topic.GROUP_METADATA_TOPIC_NAME)) {
             GroupPositions positions = groups.apply(logs, streamId);
+            clamps.unverifiedGroups.addAll(positions.unverifiedGroups());
             if (positions.needsEarlierPoint()) {
                 deferred.put(streamId, positions);
             } else {
@@ -106,6 +109,16 @@ record OffsetClamps(List<ApiMessageAndVersion> records, List<ClampedOffset> offs
             clamps.clamp(logs, streamId, replay(logs, streamId, new SharePositions()), firstObjectId, timeMs);
         }
         return clamps;
+    }
+
+    List<String> notes() {
+        return unverifiedGroups.isEmpty()
+                ? List.of()
+                : List.of(
+                        "These groups may be ahead of the output of their transactions: "
+                                + String.join(", ", unverifiedGroups)
+                                + ". Log compaction has removed the records that could verify them. Check the output of each job"
+                                + " before you restart it, and move it back with kafka-consumer-groups.sh --reset-offsets if needed.");
     }
 
     private static <T extends Positions> T replay(RestoredLogs logs, long streamId, T positions) {

@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 /**
  * What a point shows of the transactions in a partition.
  *
- * @param isStranded whether its broker has failed with records that no other broker can upload
+ * @param isStranded whether its broker reports overdue uploads, or has failed with records that no other broker can upload
  * @param maxTimestampMs of its records; {@link Long#MAX_VALUE} if all were deleted
  * @param producers its producer state, by producer ID
  * @param lastMarker searches its records for the last marker of a producer

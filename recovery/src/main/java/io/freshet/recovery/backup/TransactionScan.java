@@ -44,6 +44,12 @@ final class TransactionScan {
                 timeMs - CoordinatorHistory.durationMs(config),
                 timeMs - config.kafka().getInt(TransactionLogConfig.PRODUCER_ID_EXPIRATION_MS_CONFIG));
         if (isNeeded) {
+            boolean isKept = CoordinatorHistory.isKept(state.image());
+            for (MemberState member : state.manifests().members()) {
+                if (isKept ? CoordinatorHistory.isBehind(state.manifests(), member) : scan.mayHoldRecords(member)) {
+                    transactions.mayBeBehind(member.brokerId(), member.lanes().lateSinceMs());
+                }
+            }
             coordinators.forEach(streamId -> scan.replay(streamId, transactions));
         }
         return transactions;
@@ -71,8 +77,9 @@ final class TransactionScan {
                             brokerId,
                             manifests
                                     .member(brokerId)
-                                    .filter(owner ->
-                                            owner.hasEnded() && owner.lanes().mayHoldBlock())
+                                    .filter(owner -> owner.hasEnded()
+                                            ? owner.lanes().mayHoldBlock()
+                                            : owner.lanes().isLate())
                                     .isPresent(),
                             isEmptied ? Long.MAX_VALUE : manifests.maxTimestampMs(streamId, 0, stream.endOffset()),
                             producers,

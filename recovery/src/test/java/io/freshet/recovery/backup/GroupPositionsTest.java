@@ -58,8 +58,9 @@ class GroupPositionsTest {
             for (long stateMs : ends) {
                 for (long offsetsMs : Arrays.copyOfRange(ends, 2, ends.length)) {
                     long complete = Math.min((Math.min(outputMs, offsetsMs) - 400) / 1000, (stateMs - 300) / 1000);
-                    long moved = moveOf(offsets(transactions(outputMs, 0, stateMs), 1, offsetsMs))
-                            .orElse((offsetsMs - 200) / 1000 * 10);
+                    GroupPositions positions = offsets(transactions(outputMs, 0, stateMs), 1, offsetsMs);
+                    assertThat(positions.unverifiedGroups()).isEmpty();
+                    long moved = moveOf(positions).orElse((offsetsMs - 200) / 1000 * 10);
                     assertThat(moved)
                             .as("output %d, state %d, offsets %d", outputMs, stateMs, offsetsMs)
                             .isEqualTo(Math.max(START_OFFSET, 10 * complete));
@@ -112,6 +113,46 @@ class GroupPositionsTest {
                 .isEmpty();
         leaderEpoch = LeaderEras.next(0);
         assertThat(moveOf(offsets(transactions(2450, 0, END_MS), 1, END_MS))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TV_1,2450,true", "TV_2,2450,true", "TV_1,6000,false", "TV_2,6000,false"})
+    void reportsAGroupWhoseIncompleteOffsetsAnotherProducerHasReplaced(
+            TransactionVersion version, long outputMs, boolean isReported) {
+        this.version = version;
+        recentMs = 2 * END_MS;
+        CompleteTransactions transactions = transactions(outputMs, 0, END_MS);
+        transactions.compacted(END_MS);
+        GroupPositions positions = offsets(transactions, COUNT + 1, END_MS);
+        positions.replay(
+                batch(PRODUCER + 1, 0, 10, END_MS),
+                10,
+                CoordinatorRecord.record(
+                        new OffsetCommitKey().setGroup("group").setTopic("in"),
+                        new ApiMessageAndVersion(new OffsetCommitValue().setOffset(60), (short) 4)));
+        positions.endTransaction(batch(PRODUCER + 1, 1, 11, END_MS), true);
+        assertThat(moveOf(positions)).isEmpty();
+        assertThat(positions.unverifiedGroups().contains("group")).isEqualTo(isReported);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "the decision was recent, 0, , true",
+        "the broker is idle, 6000, , false",
+        "the broker stalled before the transaction, 6000, 3000, true",
+        "the broker stalled after the transaction, 6000, 5900, false",
+        "release 0.4.0 with a longer upload interval, 6000, -1, true"
+    })
+    void reportsAGroupThatMayHaveWrittenToAnotherBroker(
+            String reason, long recentMs, Long behindSinceMs, boolean isReported) {
+        this.recentMs = recentMs;
+        CompleteTransactions transactions = transactions(END_MS, 5500, END_MS);
+        if (behindSinceMs != null) {
+            transactions.mayBeBehind(4, behindSinceMs);
+        }
+        GroupPositions positions = offsets(transactions, COUNT, END_MS);
+        assertThat(moveOf(positions)).isEmpty();
+        assertThat(positions.unverifiedGroups().contains("group")).as(reason).isEqualTo(isReported);
     }
 
     /** The epoch after this many transactions. */
@@ -173,22 +214,22 @@ class GroupPositionsTest {
         for (int n = 1; 1000L * n + 200 < endMs; n++) {
             if (n >= firstKept) {
                 positions.replay(
-                        batch(n - 1, 0),
+                        batch(PRODUCER, n - 1, 2L * (n - 1), 0),
                         2L * (n - 1),
                         CoordinatorRecord.record(
                                 key, new ApiMessageAndVersion(new OffsetCommitValue().setOffset(10L * n), (short) 4)));
             }
             if (1000L * n + 400 < endMs) {
-                positions.endTransaction(batch(n, 1000L * n + 305 + skewMs), true);
+                positions.endTransaction(batch(PRODUCER, n, 2L * n - 1, 1000L * n + 305 + skewMs), true);
             }
         }
         positions.endReplay();
         return positions;
     }
 
-    private RecordBatch batch(int ended, long timeMs) {
+    private RecordBatch batch(long producerId, int ended, long offset, long timeMs) {
         return MemoryRecords.withTransactionalRecords(
-                        Compression.NONE, PRODUCER, epoch(ended), 0, new SimpleRecord(timeMs, new byte[0]))
+                        offset, Compression.NONE, producerId, epoch(ended), 0, 0, new SimpleRecord(timeMs, new byte[0]))
                 .firstBatch();
     }
 

@@ -7,6 +7,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.BlockWalMark;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.WalLanes;
 import io.freshet.wal.block.BlockWal;
@@ -37,6 +38,7 @@ public final class BlockWalReporter implements AutoCloseable {
     private final Scheduler.Cancellable timer;
     private WalLanes reported;
     private long settledOffset = WalLanes.NOT_SETTLED;
+    private long lateSinceMs = WalLanes.NOT_LATE;
     private volatile boolean hasFailed;
 
     /** @param reported the lanes reported in the registration */
@@ -67,12 +69,19 @@ public final class BlockWalReporter implements AutoCloseable {
         note(false);
     }
 
+    /** Reports {@link WalLanes#lateSinceMs} when uploads become overdue or catch up, also without a block WAL. */
+    public synchronized void late(long sinceMs) {
+        boolean isLate = sinceMs != WalLanes.NOT_LATE;
+        if (isLate != reported.isLate() && FreshetVersion.of(metadata.image()) >= FreshetVersion.LATE_UPLOADS) {
+            lateSinceMs = sinceMs;
+            note(false);
+        }
+    }
+
     private synchronized CompletableFuture<Void> note(boolean isClosed) {
         BlockWal present = wal.get();
-        if (present == null || present.failure().isPresent()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        WalLanes lanes = lanes(present, isClosed);
+        WalLanes lanes = (present == null || present.failure().isPresent() ? reported : lanes(present, isClosed))
+                .lateSince(lateSinceMs);
         if (lanes.equals(reported) && !hasFailed) {
             return CompletableFuture.completedFuture(null);
         }

@@ -10,7 +10,9 @@ import io.freshet.storage.tail.WalLane;
 import io.freshet.wal.WriteAheadLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,6 +57,9 @@ public final class Uploader implements AutoCloseable {
     private volatile long commitStartNanos;
     private volatile @Nullable UploadRound newestRound;
 
+    /** For each round in progress, when its oldest record was appended. */
+    private final Queue<Long> roundsSinceNanos = new ConcurrentLinkedQueue<>();
+
     private List<CompletableFuture<Void>> requested = new ArrayList<>();
     private CompletableFuture<Void> lastCommit = CompletableFuture.completedFuture(null);
 
@@ -78,6 +83,14 @@ public final class Uploader implements AutoCloseable {
         if (all >= objectBytes && mayStart(all)) {
             kick();
         }
+    }
+
+    /** The age of the oldest record whose upload is in progress; 0 if there is none. */
+    public long lagMs() {
+        Long sinceNanos = roundsSinceNanos.peek();
+        return sinceNanos == null
+                ? 0
+                : TimeUnit.NANOSECONDS.toMillis(parts.storage().clock().nanoTime() - sinceNanos);
     }
 
     /** Uploads everything appended so far; completes when it is committed (streams that were lost are left out). */
@@ -159,6 +172,10 @@ public final class Uploader implements AutoCloseable {
             rounds++;
             responded = requested;
             requested = new ArrayList<>();
+            roundsSinceNanos.add(
+                    pendingBytes.get() > 0
+                            ? pendingSinceNanos
+                            : parts.storage().clock().nanoTime());
             pendingBytes.set(0);
         }
         long startNanos = parts.storage().clock().nanoTime();
@@ -260,6 +277,7 @@ public final class Uploader implements AutoCloseable {
     private void finished(long startNanos, List<CompletableFuture<Void>> responded, @Nullable Throwable error) {
         synchronized (this) {
             rounds--;
+            roundsSinceNanos.remove();
         }
         meters.roundTime.record(parts.storage().clock().nanoTime() - startNanos, TimeUnit.NANOSECONDS);
         if (error != null) {
