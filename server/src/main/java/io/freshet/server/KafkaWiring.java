@@ -6,14 +6,17 @@ import io.freshet.broker.admin.BrokerConfigs;
 import io.freshet.broker.admin.ControlApis;
 import io.freshet.broker.admin.ControlParts;
 import io.freshet.broker.admin.TopicConfigs;
+import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AuthorizationChecks;
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
+import io.freshet.broker.coordinator.ReadinessGate;
 import io.freshet.broker.fetch.FetchHandler;
 import io.freshet.broker.fetch.FetchRouter;
 import io.freshet.broker.fetch.FetchSessions;
@@ -56,6 +59,7 @@ import io.freshet.broker.transaction.TransactionSettings;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
+import io.freshet.metadata.Failover;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.protocol.RequestHandler;
@@ -207,7 +211,12 @@ final class KafkaWiring {
         return new QuotaGate(
                 clientQuotas(),
                 runtime.meters(),
-                outcomes().watching(new LeaseGate(partitions, runtime.scheduler(), router)));
+                outcomes()
+                        .watching(new ReadinessGate(
+                                partitions,
+                                lease::isLate,
+                                new ShortWaits(runtime.scheduler()),
+                                new LeaseGate(partitions, runtime.scheduler(), router))));
     }
 
     /** The quotas of clients, once {@link #start} has returned. */
@@ -289,6 +298,7 @@ final class KafkaWiring {
                 new ControlParts(
                         metadata,
                         cache,
+                        advertisedLeaders(metadata),
                         brokerConfigs,
                         topicConfigs,
                         groups,
@@ -316,6 +326,15 @@ final class KafkaWiring {
                         config, runtime, new CompactionWiring.Around(store, manifests, streams, guard, brokerEpoch))
                 .start(partitions, topicConfigs, liveValues, opened);
         return partitions;
+    }
+
+    private AdvertisedLeaders advertisedLeaders(MetadataNode metadata) {
+        AdvertisedLeaders leaders = new AdvertisedLeaders(
+                config.nodeId(),
+                (image, brokerId) -> Failover.automaticTopics(image, metadata.manifests(), brokerId),
+                runtime.scheduler());
+        metadata.addListener(leaders);
+        return leaders;
     }
 
     /** How long idle producers are remembered, and whether their transactions are verified, as it was set last. */
@@ -356,6 +375,7 @@ final class KafkaWiring {
                 new AppendTargets(
                         new LedPartitions<>(partitions::log, led.image(), led.mayServe(), led.mayServeWithoutLease()),
                         partitions::isArriving,
+                        lease::isLate,
                         () -> writeRouter),
                 verifier,
                 transactions::verifiesPartitions,

@@ -86,7 +86,8 @@ public final class ControlApis {
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsHandler(router, clusterId, nodeId, SupportedFeatures.ofThisVersion(), cache::features));
         router.register(
-                ApiKeys.METADATA, new MetadataHandler(clusterId, cache, parts.configs(), autoCreation, permissions));
+                ApiKeys.METADATA,
+                new MetadataHandler(clusterId, parts.leaders(), parts.configs(), autoCreation, permissions));
         new ClusterApis(clusterId, cache, parts.configs(), permissions).register(router);
         TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(parts.metadata(), permissions);
         new TopicApis(topics, cache, parts.configs(), permissions, featureKeys).register(router);
@@ -135,7 +136,7 @@ public final class ControlApis {
                                         Topic.SHARE_GROUP_STATE_TOPIC_NAME,
                                         key -> parts.shares().partitionFor(SharePartitionKey.getInstance(key)),
                                         () -> autoCreation.create(Topic.SHARE_GROUP_STATE_TOPIC_NAME))),
-                        cache,
+                        parts.leaders(),
                         permissions));
         GroupApis.register(router, parts.groups(), topics, cache, permissions);
         TransactionApis.register(router, parts.transactions(), cache, groups::partitionFor, permissions);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.Permissions;
 import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.group.GroupCoordination;
@@ -17,6 +18,7 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
  *
  * @param metadata the cluster image and the controller
  * @param cache the same image in the form used for client responses; created by {@link ControlApis#cacheOf}
+ * @param leaders follows {@code metadata}
  * @param configs this broker's configuration
  * @param topicConfigs effective topic configurations, shared with the partitions
  * @param groups the running group coordinator
@@ -31,6 +33,7 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
 public record ControlParts(
         MetadataNode metadata,
         KRaftMetadataCache cache,
+        AdvertisedLeaders leaders,
         BrokerConfigs configs,
         TopicConfigs topicConfigs,
         GroupCoordination groups,

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.api.AdvertisedLeaders;
+import io.freshet.broker.api.AdvertisedLeaders.View;
 import io.freshet.broker.api.AuditLog;
 import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,19 +38,19 @@ final class MetadataHandler implements RequestHandler {
     private static final int MAX_UNKNOWN_IDS = 1_000;
 
     private final String clusterId;
-    private final KRaftMetadataCache cache;
+    private final AdvertisedLeaders leaders;
     private final BrokerConfigs configs;
     private final TopicAutoCreation autoCreation;
     private final Permissions permissions;
 
     MetadataHandler(
             String clusterId,
-            KRaftMetadataCache cache,
+            AdvertisedLeaders leaders,
             BrokerConfigs configs,
             TopicAutoCreation autoCreation,
             Permissions permissions) {
         this.clusterId = clusterId;
-        this.cache = cache;
+        this.leaders = leaders;
         this.configs = configs;
         this.autoCreation = autoCreation;
         this.permissions = permissions;
@@ -56,17 +59,34 @@ final class MetadataHandler implements RequestHandler {
     @Override
     public void handle(KafkaRequest request) {
         MetadataRequest body = (MetadataRequest) request.body();
+        checkNamesAndIds(body, request.header().apiVersion());
+        leaders.afterFailover(
+                request, failedLeaders(body, leaders.view()), () -> respond(request, body, leaders.view()));
+    }
+
+    private List<Integer> failedLeaders(MetadataRequest body, View view) {
+        if (view.failed().isEmpty()) {
+            return List.of();
+        }
+        Set<String> wanted = wantedTopics(view.cache(), body, new ArrayList<>());
+        return view.failed().values().stream()
+                .filter(leader -> !Collections.disjoint(leader.topics(), wanted))
+                .map(leader -> leader.broker().id())
+                .toList();
+    }
+
+    private void respond(KafkaRequest request, MetadataRequest body, View view) {
+        KRaftMetadataCache cache = view.cache();
         short version = request.header().apiVersion();
-        checkNamesAndIds(body, version);
         ListenerName listener = new ListenerName(request.listenerName());
         List<MetadataResponseTopic> topics = new ArrayList<>();
-        Set<String> wanted = wantedTopics(body, topics);
+        Set<String> wanted = wantedTopics(cache, body, topics);
         if (topics.size() > MAX_UNKNOWN_IDS) {
             request.disconnect("the Metadata request has more than " + MAX_UNKNOWN_IDS + " unknown topic ids");
             return;
         }
-        List<MetadataResponseTopic> hidden = hide(request, body, wanted);
-        List<MetadataResponseTopic> described = describe(request, body, wanted, listener);
+        List<MetadataResponseTopic> hidden = hide(cache, request, body, wanted);
+        List<MetadataResponseTopic> described = describe(view, request, body, wanted, listener);
         if (version >= FIRST_VERSION_WITH_OPERATIONS && body.data().includeTopicAuthorizedOperations()) {
             described.forEach(topic -> topic.setTopicAuthorizedOperations(
                     permissions.operations(request, ResourceType.TOPIC, topic.name())));
@@ -76,7 +96,7 @@ final class MetadataHandler implements RequestHandler {
         request.respond(MetadataResponse.prepareResponse(
                 version,
                 0,
-                cache.getAliveBrokerNodes(listener),
+                view.brokers(listener),
                 clusterId,
                 cache.getRandomAliveBrokerId().orElse(MetadataResponse.NO_CONTROLLER_ID),
                 topics,
@@ -98,7 +118,8 @@ final class MetadataHandler implements RequestHandler {
     }
 
     /** Returns the requested topic names. Results for unknown topic ids are added to {@code unknown}. */
-    private Set<String> wantedTopics(MetadataRequest body, List<MetadataResponseTopic> unknown) {
+    private Set<String> wantedTopics(
+            KRaftMetadataCache cache, MetadataRequest body, List<MetadataResponseTopic> unknown) {
         if (body.isAllTopics()) {
             return permissions == Permissions.ALL ? cache.getAllTopics() : new HashSet<>(cache.getAllTopics());
         }
@@ -122,7 +143,8 @@ final class MetadataHandler implements RequestHandler {
      * Removes from {@code wanted} the topics that the caller may not describe or, if they would be auto-created, may not create. Explicitly
      * requested topics get an error that does not reveal whether they exist.
      */
-    private List<MetadataResponseTopic> hide(KafkaRequest request, MetadataRequest body, Set<String> wanted) {
+    private List<MetadataResponseTopic> hide(
+            KRaftMetadataCache cache, KafkaRequest request, MetadataRequest body, Set<String> wanted) {
         if (permissions == Permissions.ALL) {
             return List.of();
         }
@@ -156,11 +178,11 @@ final class MetadataHandler implements RequestHandler {
     }
 
     private List<MetadataResponseTopic> describe(
-            KafkaRequest request, MetadataRequest body, Set<String> wanted, ListenerName listener) {
+            View view, KafkaRequest request, MetadataRequest body, Set<String> wanted, ListenerName listener) {
         short version = request.header().apiVersion();
-        List<MetadataResponseTopic> known =
-                cache.getTopicMetadata(wanted, listener, version == 0, version >= FIRST_VERSION_WITH_LISTENER_ERRORS);
-        known.forEach(this::reportDeadLeaders);
+        List<MetadataResponseTopic> known = view.cache()
+                .getTopicMetadata(wanted, listener, version == 0, version >= FIRST_VERSION_WITH_LISTENER_ERRORS);
+        known.forEach(topic -> reportOffline(view, topic));
         if (known.size() == wanted.size() || body.isAllTopics()) {
             return known;
         }
@@ -174,15 +196,14 @@ final class MetadataHandler implements RequestHandler {
         return topics;
     }
 
-    /** A leader that is gone, and not replaced yet, is still written down: it is not its listener that lacks. */
-    private void reportDeadLeaders(MetadataResponseTopic topic) {
+    /** An offline partition keeps its recorded leader, whereas in Kafka it has none. */
+    private static void reportOffline(View view, MetadataResponseTopic topic) {
         for (MetadataResponsePartition partition : topic.partitions()) {
-            boolean isDead = partition.errorCode() == Errors.LISTENER_NOT_FOUND.code()
-                    && cache.getLeaderAndIsr(topic.name(), partition.partitionIndex())
-                            .map(known -> !cache.hasAliveBroker(known.leader()))
-                            .orElse(false);
-            if (isDead) {
-                partition.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
+            int leaderId = partition.leaderId() >= 0
+                    ? partition.leaderId()
+                    : view.leaderId(topic.name(), partition.partitionIndex());
+            if (view.isOffline(topic.name(), leaderId)) {
+                partition.setLeaderId(MetadataResponse.NO_LEADER_ID).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
+import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
@@ -8,7 +9,6 @@ import io.freshet.protocol.RequestHandler;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
@@ -16,16 +16,12 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
-import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /**
@@ -37,7 +33,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_SHARE = 6;
 
     private final Map<CoordinatorType, Keys> served;
-    private final MetadataCache cache;
+    private final AdvertisedLeaders leaders;
     private final Permissions permissions;
 
     /**
@@ -48,24 +44,40 @@ public final class FindCoordinatorHandler implements RequestHandler {
      */
     public record Keys(String topic, ToIntFunction<String> partitionOf, Runnable createTopic) {}
 
-    public FindCoordinatorHandler(Map<CoordinatorType, Keys> served, MetadataCache cache, Permissions permissions) {
+    public FindCoordinatorHandler(
+            Map<CoordinatorType, Keys> served, AdvertisedLeaders leaders, Permissions permissions) {
         this.served = new EnumMap<>(served);
-        this.cache = cache;
+        this.leaders = leaders;
         this.permissions = permissions;
     }
 
     @Override
     public void handle(KafkaRequest request) {
+        List<Coordinator> found = findAll(request);
+        List<Integer> failed = found.stream()
+                .map(Coordinator::nodeId)
+                .filter(leaders.view().failed()::containsKey)
+                .distinct()
+                .toList();
+        leaders.afterFailover(request, failed, () -> respond(request, failed.isEmpty() ? found : findAll(request)));
+    }
+
+    private List<Coordinator> findAll(KafkaRequest request) {
         FindCoordinatorRequestData body = ((FindCoordinatorRequest) request.body()).data();
         ListenerName listener = new ListenerName(request.listenerName());
-        short version = request.header().apiVersion();
-        if (version >= FIRST_VERSION_WITH_KEY_LIST) {
-            List<Coordinator> found = body.coordinatorKeys().stream()
-                    .map(key -> find(request, body.keyType(), key, listener))
-                    .toList();
+        List<String> keys = request.header().apiVersion() >= FIRST_VERSION_WITH_KEY_LIST
+                ? body.coordinatorKeys()
+                : List.of(body.key());
+        return keys.stream()
+                .map(key -> find(request, body.keyType(), key, listener))
+                .toList();
+    }
+
+    private static void respond(KafkaRequest request, List<Coordinator> found) {
+        if (request.header().apiVersion() >= FIRST_VERSION_WITH_KEY_LIST) {
             request.respond(new FindCoordinatorResponse(new FindCoordinatorResponseData().setCoordinators(found)));
         } else {
-            findOne(request, find(request, body.keyType(), body.key(), listener));
+            findOne(request, found.get(0));
         }
     }
 
@@ -136,23 +148,14 @@ public final class FindCoordinatorHandler implements RequestHandler {
     }
 
     private Coordinator find(Keys keys, String key, ListenerName listener) {
-        List<MetadataResponseTopic> topics = cache.getTopicMetadata(Set.of(keys.topic), listener, false, false);
-        if (topics.isEmpty()) {
+        AdvertisedLeaders.View view = leaders.view();
+        if (!view.cache().contains(keys.topic)) {
             keys.createTopic.run();
             return notAvailable(key);
         }
-        if (topics.get(0).errorCode() != Errors.NONE.code()) {
-            return notAvailable(key);
-        }
-        int partition = keys.partitionOf.applyAsInt(key);
-        for (MetadataResponsePartition candidate : topics.get(0).partitions()) {
-            if (candidate.partitionIndex() == partition && candidate.leaderId() != MetadataResponse.NO_LEADER_ID) {
-                return cache.getAliveBrokerNode(candidate.leaderId(), listener)
-                        .map(node -> found(key, node))
-                        .orElseGet(() -> notAvailable(key));
-            }
-        }
-        return notAvailable(key);
+        return view.leader(keys.topic, keys.partitionOf.applyAsInt(key), listener)
+                .map(node -> found(key, node))
+                .orElseGet(() -> notAvailable(key));
     }
 
     private static Coordinator found(String key, Node node) {

@@ -19,12 +19,18 @@ import org.slf4j.LoggerFactory;
 public final class Lease {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
 
+    /** Longer than a controller election. */
+    private static final long LATE_NS = Duration.ofSeconds(3).toNanos();
+
     private final Clock clock;
     /** Guarded by this object. */
     private final Set<Waiter> waiters = new LinkedHashSet<>();
 
     /** The number of fence checks that have begun. Guarded by this object. */
     private long checks;
+
+    /** When {@link #isLate} first found the lease expired. Guarded by this object. */
+    private long lateSinceNs;
 
     private volatile long untilNs;
     private volatile long extendedUntilNs;
@@ -39,6 +45,7 @@ public final class Lease {
         this.clock = clock;
         this.untilNs = clock.nanoTime();
         this.extendedUntilNs = untilNs;
+        this.lateSinceNs = untilNs - 1;
     }
 
     /** Whether this process may acknowledge appends and serve reads now. */
@@ -54,6 +61,23 @@ public final class Lease {
     /** Whether this process may serve the partitions that the fence of its S3 WAL guards. */
     public boolean isHeldOrExtended() {
         return isHeld() || (!hasEnded && clock.nanoTime() - extendedUntilNs < 0);
+    }
+
+    /**
+     * Whether the lease has expired, but requests should wait for its renewal. The time counts from the first call after the expiry,
+     * because a process that was paused could not send a heartbeat earlier.
+     */
+    public boolean isLate() {
+        if (isHeld() || hasEnded) {
+            return false;
+        }
+        synchronized (this) {
+            long nowNs = clock.nanoTime();
+            if (lateSinceNs - untilNs < 0) {
+                lateSinceNs = nowNs;
+            }
+            return nowNs - lateSinceNs < LATE_NS;
+        }
     }
 
     /** Whether the lease expired more than {@code grace} ago and was not renewed. */

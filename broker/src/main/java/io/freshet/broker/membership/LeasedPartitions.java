@@ -49,6 +49,11 @@ public final class LeasedPartitions implements PartitionLogs {
     }
 
     @Override
+    public boolean isArriving(TopicPartition partition) {
+        return open.isArriving(partition);
+    }
+
+    @Override
     public boolean mayServe() {
         return lease.isHeld();
     }

@@ -15,6 +15,11 @@ public interface PartitionLogs {
         return log(partition);
     }
 
+    /** Whether this broker leads the partition and began to open it a moment ago. */
+    default boolean isArriving(TopicPartition partition) {
+        return false;
+    }
+
     /** Whether the broker holds its lease, and may therefore serve all of its partitions. */
     default boolean mayServe() {
         return true;

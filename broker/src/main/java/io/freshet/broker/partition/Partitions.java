@@ -43,7 +43,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
     private static final long REOPEN_DELAY_MS = 500;
     /** For how long appends had better wait for a partition that is being opened. */
-    private static final long ARRIVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long ARRIVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Ownership ownership;
     private final Manifests manifests;
@@ -82,12 +82,13 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         return slot == null ? Optional.empty() : Optional.ofNullable(slot.partition);
     }
 
-    /** Whether this broker leads the partition and began to open it a moment ago. */
+    @Override
     public boolean isArriving(TopicPartition partition) {
         Slot slot = slots.get(partition);
         return slot != null
                 && slot.partition == null
                 && !slot.closed
+                && !slot.isDamaged
                 && context.clock().nanoTime() - slot.createdAtNs < ARRIVAL_NS;
     }
 

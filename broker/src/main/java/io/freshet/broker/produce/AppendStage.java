@@ -3,6 +3,7 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
@@ -48,15 +49,18 @@ final class AppendStage {
     private final AppendTargets partitions;
     private final Permissions permissions;
     private final Clock clock;
+    private final ShortWaits waits;
     private final ForwardedAppends forwarded;
     private final Counter bytesIn;
     private final ConcurrentLinkedQueue<PendingProduce> pending = new ConcurrentLinkedQueue<>();
     private final RejectedBatchOrder rejectedBatches = new RejectedBatchOrder();
 
-    AppendStage(AppendTargets partitions, Permissions permissions, Clock clock, MeterRegistry meters) {
+    AppendStage(
+            AppendTargets partitions, Permissions permissions, Clock clock, ShortWaits waits, MeterRegistry meters) {
         this.partitions = partitions;
         this.permissions = permissions;
         this.clock = clock;
+        this.waits = waits;
         this.forwarded = new ForwardedAppends(rejectedBatches, partitions.led().mayServe(), clock);
         this.bytesIn = meters.counter("freshet.produce.bytes");
     }
@@ -73,7 +77,7 @@ final class AppendStage {
         KafkaRequest request = call.request();
         ProduceRequest body = call.body();
         short acks = body.acks();
-        PendingProduce response = new PendingProduce(request, body.data(), partitions.led());
+        PendingProduce response = new PendingProduce(request, body.data(), partitions, waits);
         Predicate<String> isWritable = permissions.topics(request, AclOperation.WRITE);
         for (ProducePart part : ProducePart.of(body.data())) {
             append(call, part, isWritable, response);

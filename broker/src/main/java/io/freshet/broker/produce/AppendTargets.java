@@ -3,7 +3,9 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partition;
+import io.freshet.broker.partition.PartitionLog;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -19,22 +21,35 @@ import org.jspecify.annotations.Nullable;
  * The partitions that producers append to.
  *
  * @param isArriving whether this broker leads the partition and will have opened it in a moment; a cheap look
+ * @param isLeaseLate whether the lease has expired and will probably be renewed in a moment
  * @param router null unless a feature has installed one
  */
 public record AppendTargets(
-        LedPartitions<Partition> led, Predicate<TopicPartition> isArriving, Supplier<@Nullable WriteRouter> router) {
+        LedPartitions<Partition> led,
+        Predicate<TopicPartition> isArriving,
+        BooleanSupplier isLeaseLate,
+        Supplier<@Nullable WriteRouter> router) {
     public AppendTargets(LedPartitions<Partition> led, Predicate<TopicPartition> isArriving) {
-        this(led, isArriving, () -> null);
+        this(led, isArriving, () -> false, () -> null);
     }
 
-    boolean isRouterHolding() {
+    /** Whether appends may have to wait for something whose end is not reported. */
+    boolean needsPolling() {
+        return isLeaseLate.getAsBoolean() || isRouterHolding();
+    }
+
+    boolean awaitsLease(PartitionLog log) {
+        return isLeaseLate.getAsBoolean() && !led.mayServe(log);
+    }
+
+    private boolean isRouterHolding() {
         WriteRouter current = router.get();
         return current != null && current.isHolding();
     }
 
     void onHeld() {
         WriteRouter current = router.get();
-        if (current != null) {
+        if (current != null && current.isHolding()) {
             current.onHeld();
         }
     }
@@ -73,7 +88,7 @@ public record AppendTargets(
 
     /**
      * Whether an append to the partition had better wait: uploads have to make room first, or the partition is just leaving
-     * this broker or coming to it, or the router holds its topic.
+     * this broker or coming to it, the lease is late, or the router holds its topic.
      */
     boolean mustWait(TopicPartition partition) {
         Partition found = led.open().apply(partition).orElse(null);
@@ -83,6 +98,7 @@ public record AppendTargets(
         WriteRouter current = router.get();
         return found.stream().isOverloaded()
                 || found.isParked()
+                || awaitsLease(found)
                 || (current != null && current.isHeld(partition.topic()));
     }
 

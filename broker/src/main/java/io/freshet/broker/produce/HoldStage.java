@@ -9,9 +9,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 
-/** Holds requests while a WAL is full, a partition moves, or the {@link WriteRouter} holds a topic. Thread-safe. */
+/** Holds requests while a WAL is full, a partition moves, the lease is late, or the {@link WriteRouter} holds a topic. Thread-safe. */
 final class HoldStage {
-    private static final long ROUTER_POLL_MS = 5;
+    private static final long POLL_MS = 5;
 
     private final AppendTargets partitions;
     private final Scheduler scheduler;
@@ -21,7 +21,7 @@ final class HoldStage {
     // Changed under this object's lock.
     private boolean isOverloaded;
     private boolean isMoving;
-    private volatile boolean isRouterHolding;
+    private volatile boolean isPolling;
 
     HoldStage(AppendTargets partitions, Scheduler scheduler, AppendStage next) {
         this.partitions = partitions;
@@ -31,13 +31,13 @@ final class HoldStage {
     }
 
     void handle(KafkaRequest request, VerificationResult verified) {
-        if (!isRouterHolding && partitions.isRouterHolding()) {
-            startPollingRouter();
+        if (!isPolling && partitions.needsPolling()) {
+            startPolling();
         }
         VerifiedRequest call = new VerifiedRequest(request, verified);
         if (!held.hold(call, call.deadlineNanos())) {
             next.handle(call);
-        } else if (isRouterHolding) {
+        } else if (isPolling) {
             partitions.onHeld();
         }
     }
@@ -52,20 +52,20 @@ final class HoldStage {
         checkAgain();
     }
 
-    private synchronized void startPollingRouter() {
-        if (!isRouterHolding) {
+    private synchronized void startPolling() {
+        if (!isPolling) {
             // First, because other threads skip this method once they see the flag.
             held.overloaded(true);
-            isRouterHolding = true;
-            scheduler.schedule(ROUTER_POLL_MS, this::pollRouter);
+            isPolling = true;
+            scheduler.schedule(POLL_MS, this::poll);
         }
     }
 
-    private synchronized void pollRouter() {
-        isRouterHolding = partitions.isRouterHolding();
+    private synchronized void poll() {
+        isPolling = partitions.needsPolling();
         checkAgain();
-        if (isRouterHolding) {
-            scheduler.schedule(ROUTER_POLL_MS, this::pollRouter);
+        if (isPolling) {
+            scheduler.schedule(POLL_MS, this::poll);
         }
     }
 
@@ -84,7 +84,7 @@ final class HoldStage {
 
     /** What requests wait for may be over by the clock alone. */
     private synchronized void checkAgain() {
-        held.overloaded(isOverloaded || isMoving || isRouterHolding);
+        held.overloaded(isOverloaded || isMoving || isPolling);
     }
 
     void expire(long nowNanos) {

@@ -2,9 +2,9 @@
 package io.freshet.broker.produce;
 
 import io.freshet.broker.api.KafkaErrors;
+import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.broker.partition.LedPartitions;
-import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.traffic.TopicTraffic;
@@ -58,7 +58,8 @@ final class PendingProduce {
             Errors.REQUEST_TIMED_OUT);
 
     private final KafkaRequest request;
-    private final LedPartitions<Partition> partitions;
+    private final AppendTargets partitions;
+    private final ShortWaits waits;
     private final ProduceResponseData response = new ProduceResponseData();
     private final List<Slot> slots;
     /** One for each slot that is not filled yet, and one until {@link #seal}. */
@@ -71,9 +72,10 @@ final class PendingProduce {
     private final boolean isSilent;
     private volatile long deadlineNanos = Long.MAX_VALUE;
 
-    PendingProduce(KafkaRequest request, ProduceRequestData data, LedPartitions<Partition> partitions) {
+    PendingProduce(KafkaRequest request, ProduceRequestData data, AppendTargets partitions, ShortWaits waits) {
         this.request = request;
         this.partitions = partitions;
+        this.waits = waits;
         this.isSilent = data.acks() == 0;
         this.slots = new ArrayList<>(data.topicData().size());
     }
@@ -168,7 +170,7 @@ final class PendingProduce {
     private void addLeaderHint(TopicPartition partition, PartitionProduceResponse place) {
         Map<Integer, Node> address = new HashMap<>();
         PartitionRegistration leader =
-                new LeaderHints(partitions.image()).leaderOf(partition, request.listenerName(), address);
+                new LeaderHints(partitions.led().image()).leaderOf(partition, request.listenerName(), address);
         if (leader == null) {
             return;
         }
@@ -219,16 +221,25 @@ final class PendingProduce {
             appended.durable().whenComplete((end, error) -> {
                 if (error != null) {
                     failed(FreshetException.unwrap(error));
-                } else if (!partitions.mayServe(log)) {
-                    // Durable, but who owns the partition now may not have it: only a promise that holds is made.
-                    failed(LedPartitions.leaseIsOver(partition));
-                } else if (done.compareAndSet(false, true)) {
-                    place.setBaseOffset(appended.baseOffset())
-                            .setLogAppendTimeMs(appended.logAppendTimeMs())
-                            .setLogStartOffset(appended.logStartOffset());
-                    filled();
+                } else if (partitions.awaitsLease(log)) {
+                    // After an error, a producer without idempotence would write the records twice.
+                    waits.during(() -> partitions.awaitsLease(log)).thenRun(() -> acknowledge(log, appended));
+                } else {
+                    acknowledge(log, appended);
                 }
             });
+        }
+
+        private void acknowledge(PartitionLog log, Appended appended) {
+            if (!partitions.led().mayServe(log)) {
+                // Durable, but who owns the partition now may not have it: only a promise that holds is made.
+                failed(LedPartitions.leaseIsOver(partition));
+            } else if (done.compareAndSet(false, true)) {
+                place.setBaseOffset(appended.baseOffset())
+                        .setLogAppendTimeMs(appended.logAppendTimeMs())
+                        .setLogStartOffset(appended.logStartOffset());
+                filled();
+            }
         }
 
         void failed(Throwable error) {

@@ -3,6 +3,7 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
@@ -70,7 +71,7 @@ public final class ProduceHandler implements RequestHandler {
             Permissions permissions) {
         this.partitions = partitions;
         this.clock = clock;
-        this.append = new AppendStage(partitions, permissions, clock, meters);
+        this.append = new AppendStage(partitions, permissions, clock, new ShortWaits(scheduler), meters);
         this.hold = new HoldStage(partitions, scheduler, append);
         TransactionChecks checks = new TransactionChecks(partitions, verifier, verifiesAdded, permissions);
         this.verification = new VerifiedOrder<>(KafkaRequest::connectionId, checks::begin, hold::handle);

@@ -7,6 +7,7 @@ import io.freshet.broker.admin.ConfigChangeValidation;
 import io.freshet.broker.admin.ControlApis;
 import io.freshet.broker.admin.ControlParts;
 import io.freshet.broker.admin.TopicConfigs;
+import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AuthorizationChecks;
 import io.freshet.broker.api.Permissions;
@@ -57,6 +58,10 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 /** All control APIs of one broker, over a cluster and partitions in memory. */
 public final class ControlFixture implements AutoCloseable {
     public static final int NODE_ID = 1;
+
+    /** The only topic that does not fail over. */
+    public static final String BLOCK_TOPIC = "on-block-wal";
+
     public static final ConfigDef DEFINITION = Utils.mergeConfigs(List.of(
             ServerConfigs.CONFIG_DEF,
             ReplicationConfigs.CONFIG_DEF,
@@ -163,11 +168,15 @@ public final class ControlFixture implements AutoCloseable {
         transactions.start(new MarkerDelivery(NODE_ID, "PLAINTEXT", this.cluster, markers, others, parts.scheduler()));
         DelegationTokens tokens = new DelegationTokens(configs.values(), Clock.system());
         this.cluster.addListener(tokens);
+        AdvertisedLeaders leaders = new AdvertisedLeaders(
+                NODE_ID, (image, brokerId) -> topic -> !topic.name().equals(BLOCK_TOPIC), scheduler);
+        this.cluster.addListener(leaders);
         ControlApis.register(
                 router,
                 new ControlParts(
                         this.cluster,
                         cache,
+                        leaders,
                         configs,
                         topicConfigs,
                         groups,

@@ -204,4 +204,20 @@ class MembershipTest {
 
         assertThat(ran).containsExactly("waiting", "immediate");
     }
+
+    @Test
+    void anExpiredLeaseIsLateForAWhileAfterThatIsNoticed() {
+        serve();
+        Lease lease = membership.lease();
+        for (int round = 0; round < 2; round++) {
+            assertThat(lease.isLate()).isFalse();
+            sleep(9_000);
+            assertThat(lease.isLate()).isTrue();
+            pass(3_000);
+            assertThat(lease.isLate()).isFalse();
+            respondToLast(SERVING);
+        }
+        membership.close();
+        assertThat(lease.isLate()).isFalse();
+    }
 }

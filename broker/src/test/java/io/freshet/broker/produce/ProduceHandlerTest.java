@@ -58,6 +58,7 @@ class ProduceHandlerTest {
     private UnaryOperator<KafkaRequest> path = UnaryOperator.identity();
     private long nowNanos;
     private boolean mayServe = true;
+    private boolean isLeaseLate;
     private boolean isOpen = true;
     private int timeoutMs = 1000;
     private @Nullable String transactionalId;
@@ -75,7 +76,9 @@ class ProduceHandlerTest {
                                     : Optional.empty(),
                             ProduceHandlerTest::image,
                             () -> mayServe),
-                    id -> false),
+                    id -> false,
+                    () -> isLeaseLate,
+                    () -> null),
             verifier,
             () -> true,
             new Clock() {
@@ -138,6 +141,41 @@ class ProduceHandlerTest {
         assertThat(request.ends()).isEmpty();
         eventLoop.forEach(Runnable::run);
         assertThat(codes(request)).containsExactly(Errors.NONE);
+    }
+
+    @Test
+    void aLateLeaseOnlyDelaysWrites() {
+        FakeRequest before = send(-1, 9, part(0, PartitionFixture.plain(2)));
+        mayServe = false;
+        isLeaseLate = true;
+        stream.durable(1);
+        FakeRequest during = send(-1, 9, part(0, PartitionFixture.plain(2)));
+        scheduler.advance(100);
+        assertThat(before.ends()).isEmpty();
+        assertThat(stream.waiting()).isZero();
+
+        mayServe = true;
+        isLeaseLate = false;
+        FakeRequest after = send(-1, 9, part(0, PartitionFixture.plain(2)));
+        scheduler.advance(100);
+        stream.durable(2);
+        assertThat(List.of(before, during, after))
+                .map(request -> responses(request).get(0).baseOffset())
+                .containsExactly(0L, 2L, 4L);
+    }
+
+    @Test
+    void writesFailIfALateLeaseIsNotRenewed() {
+        FakeRequest before = send(-1, 9, part(0, PartitionFixture.plain(2)));
+        mayServe = false;
+        isLeaseLate = true;
+        stream.durable(1);
+        FakeRequest during = send(-1, 9, part(0, PartitionFixture.plain(2)));
+
+        isLeaseLate = false;
+        scheduler.advance(100);
+        assertThat(codes(before)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(codes(during)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test

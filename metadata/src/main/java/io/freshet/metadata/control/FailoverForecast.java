@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -38,6 +39,13 @@ public final class FailoverForecast {
                 manifests::laneChangeOffset,
                 Integer.MAX_VALUE);
         return described(image, planner.plan(), lost);
+    }
+
+    /** See {@link Failover#automaticTopics}. */
+    public static Predicate<TopicImage> automaticTopics(MetadataImage image, Manifests manifests, int brokerId) {
+        BrokerEligibility leader =
+                BrokerEligibility.of(image, manifests.members(), List.of()).get(brokerId);
+        return topic -> !FailoverPlanner.waitsFor(image, manifests::laneChangeOffset, topic, leader);
     }
 
     private static Failover described(MetadataImage image, List<ApiMessageAndVersion> plan, Set<Integer> lost) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Reassigns the partitions of dead brokers to serving brokers, as a deterministic function of the state. A partition moves only when every
  * S3 and express WAL of its old leader is sealed, because the new leader reads the records that are not yet uploaded from them. If records
  * may be in another WAL that only the old leader can read, the partition waits for that broker. The old leader remains recorded until then,
- * so that only one leader epoch is used; metadata responses report it as unavailable.
+ * so that only one leader epoch is used.
  */
 final class FailoverPlanner {
     /** The name of the topic configuration. */
@@ -136,7 +136,8 @@ final class FailoverPlanner {
             for (Map.Entry<Integer, PartitionRegistration> entry :
                     topic.partitions().entrySet()) {
                 int leader = entry.getValue().leader;
-                if (!servingOrBack.contains(leader) && !waitsFor(topic, standings.get(leader))) {
+                if (!servingOrBack.contains(leader)
+                        && !waitsFor(image, laneChangeOffset, topic, standings.get(leader))) {
                     orphans.add(new Orphan(topic.id(), entry.getKey(), entry.getValue()));
                 }
             }
@@ -148,7 +149,11 @@ final class FailoverPlanner {
     }
 
     /** Whether records of the topic may be stored in a WAL that only this broker can read. */
-    private boolean waitsFor(TopicImage topic, @Nullable BrokerEligibility leader) {
+    static boolean waitsFor(
+            MetadataImage image,
+            ToLongFunction<Uuid> laneChangeOffset,
+            TopicImage topic,
+            @Nullable BrokerEligibility leader) {
         if (leader == null || leader.walLanes().stream().allMatch(WalLanes::isShared)) {
             return false;
         }

@@ -99,6 +99,7 @@ class WriteForwarderTest {
                             () -> MetadataImage.EMPTY,
                             () -> hasLease),
                     id -> false,
+                    () -> false,
                     () -> forwarding),
             (producer, partitions, support) -> {
                 throw new AssertionError("The coordinator was asked about " + partitions);

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.api;
+
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.protocol.KafkaRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.KRaftMetadataCache;
+import org.apache.kafka.server.common.KRaftVersion;
+
+/**
+ * The leaders and brokers that clients see. Kafka fences a broker and replaces it in one step, but here a takeover or a restart comes in
+ * between. During that time, the broker is still advertised, like a failed Kafka broker whose session has not expired. Thread-safe.
+ */
+public final class AdvertisedLeaders implements MetadataNode.ImageListener {
+    /** After this time, the partitions of a fenced broker are reported as offline. */
+    static final long MAX_FAILOVER_MS = 15_000;
+
+    private final int nodeId;
+    private final FailoverRule rule;
+    private final Scheduler scheduler;
+    private final ShortWaits waits;
+
+    /** The timers of the recently fenced brokers, by ID. Guarded by this object, like the image. */
+    private final Map<Integer, Scheduler.Cancellable> recentlyFenced = new HashMap<>();
+
+    private MetadataImage image = MetadataImage.EMPTY;
+    private volatile View view;
+
+    /** Selects the topics whose partitions do not depend on the return of a broker. */
+    public interface FailoverRule {
+        Predicate<TopicImage> of(MetadataImage image, int brokerId);
+    }
+
+    /** A fenced broker, and the topics of its partitions that will soon have a leader again. */
+    public record FailedLeader(BrokerRegistration broker, Set<String> topics) {}
+
+    /** The state at one moment. The cache never changes, so all parts of a response agree. */
+    public record View(KRaftMetadataCache cache, Map<Integer, FailedLeader> failed) {
+        public List<Node> brokers(ListenerName listener) {
+            List<Node> brokers = new ArrayList<>(cache.getAliveBrokerNodes(listener));
+            failed.values()
+                    .forEach(leader -> leader.broker.node(listener.value()).ifPresent(brokers::add));
+            return brokers;
+        }
+
+        public boolean isFailingOver(String topic, int leaderId) {
+            FailedLeader leader = failed.get(leaderId);
+            return leader != null && leader.topics.contains(topic);
+        }
+
+        public boolean isOffline(String topic, int leaderId) {
+            return !cache.hasAliveBroker(leaderId) && !isFailingOver(topic, leaderId);
+        }
+
+        /** The recorded leader, which may be fenced; -1 for an unknown partition. */
+        public int leaderId(String topic, int partition) {
+            return cache.getLeaderAndIsr(topic, partition)
+                    .map(known -> known.leader())
+                    .orElse(-1);
+        }
+
+        public Optional<Node> leader(String topic, int partition, ListenerName listener) {
+            int id = leaderId(topic, partition);
+            return isOffline(topic, id)
+                    ? Optional.empty()
+                    : cache.currentImage().cluster().broker(id).node(listener.value());
+        }
+    }
+
+    public AdvertisedLeaders(int nodeId, FailoverRule rule, Scheduler scheduler) {
+        this.nodeId = nodeId;
+        this.rule = rule;
+        this.scheduler = scheduler;
+        this.waits = new ShortWaits(scheduler);
+        this.view = new View(cacheOf(nodeId, MetadataImage.EMPTY), Map.of());
+    }
+
+    public View view() {
+        return view;
+    }
+
+    /**
+     * Runs {@code respond} when the given brokers no longer fail over, or after a short wait. A wait also delays the connection's other
+     * requests, so clients that limit their retries by time, and not by number, get their response immediately.
+     */
+    public void afterFailover(KafkaRequest request, List<Integer> brokerIds, Runnable respond) {
+        if (brokerIds.isEmpty() || retriesUntilTimeout(request)) {
+            respond.run();
+        } else {
+            waits.postpone(request, () -> brokerIds.stream().anyMatch(view.failed::containsKey), respond);
+        }
+    }
+
+    private static boolean retriesUntilTimeout(KafkaRequest request) {
+        String software = request.context().clientInformation.softwareName();
+        return Stream.of("apache-kafka-java", "rdkafka", "confluent-kafka").anyMatch(software::contains);
+    }
+
+    @Override
+    public synchronized void onChange(MetadataDelta delta, MetadataImage changed) {
+        if (delta.clusterDelta() != null) {
+            changed.cluster().brokers().values().forEach(this::noteFencing);
+        }
+        image = changed;
+        boolean isSame = delta.clusterDelta() == null && delta.topicsDelta() == null && delta.configsDelta() == null;
+        view = new View(cacheOf(nodeId, changed), isSame ? view.failed : failedLeaders());
+    }
+
+    private void noteFencing(BrokerRegistration broker) {
+        BrokerRegistration before = image.cluster().broker(broker.id());
+        if (broker.fenced() && (before == null || !before.fenced() || before.epoch() != broker.epoch())) {
+            Scheduler.Cancellable earlier =
+                    recentlyFenced.put(broker.id(), scheduler.schedule(MAX_FAILOVER_MS, () -> expire(broker.id())));
+            if (earlier != null) {
+                earlier.cancel();
+            }
+        }
+    }
+
+    private synchronized void expire(int brokerId) {
+        recentlyFenced.remove(brokerId);
+        Map<Integer, FailedLeader> failed = new HashMap<>(view.failed);
+        failed.remove(brokerId);
+        view = new View(view.cache, failed);
+    }
+
+    private Map<Integer, FailedLeader> failedLeaders() {
+        Map<Integer, FailedLeader> failed = new HashMap<>();
+        for (int id : recentlyFenced.keySet()) {
+            BrokerRegistration broker = image.cluster().broker(id);
+            if (broker == null || !broker.fenced()) {
+                continue;
+            }
+            Predicate<TopicImage> failsOver = rule.of(image, id);
+            Set<String> topics = new HashSet<>();
+            for (TopicImage topic : image.topics().topicsById().values()) {
+                if (topic.partitions().values().stream().anyMatch(partition -> partition.leader == id)
+                        && failsOver.test(topic)) {
+                    topics.add(topic.name());
+                }
+            }
+            if (!topics.isEmpty()) {
+                failed.put(id, new FailedLeader(broker, topics));
+            }
+        }
+        return failed;
+    }
+
+    private static KRaftMetadataCache cacheOf(int nodeId, MetadataImage image) {
+        KRaftMetadataCache cache = new KRaftMetadataCache(nodeId, () -> KRaftVersion.LATEST_PRODUCTION);
+        cache.setImage(image);
+        return cache;
+    }
+}

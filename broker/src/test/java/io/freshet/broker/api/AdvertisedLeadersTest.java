@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.broker.fake.ControlFixture;
+import io.freshet.broker.fake.FakeRequest;
+import io.freshet.broker.fake.MemoryCluster;
+import java.util.List;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class AdvertisedLeadersTest {
+    private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
+
+    private final ControlFixture broker = new ControlFixture();
+
+    @BeforeEach
+    void secondBrokerFails() {
+        register(5, false);
+        for (String topic : List.of("t", OFFSETS, ControlFixture.BLOCK_TOPIC)) {
+            broker.cluster.createTopic(topic, 3);
+            move(topic, 2);
+        }
+        register(5, true);
+    }
+
+    @AfterEach
+    void close() {
+        broker.close();
+    }
+
+    @Test
+    void requestsWaitForTheNewLeader() {
+        FakeRequest metadata = metadata("t");
+        FakeRequest coordinator = findCoordinator();
+        broker.scheduler.advance(1_000);
+
+        move("t", 1);
+        move(OFFSETS, 1);
+        broker.scheduler.advance(ShortWaits.POLL_MS);
+
+        assertLeader(metadata, 1, 1);
+        assertThat(coordinatorId(coordinator)).isEqualTo(1);
+    }
+
+    @Test
+    void aSlowFailoverListsTheOldLeaderAndAStuckOneIsOffline() {
+        FakeRequest metadata = metadata("t");
+        FakeRequest coordinator = findCoordinator();
+        broker.scheduler.advance(ShortWaits.MAX_WAIT_MS);
+        assertLeader(metadata, 2, 1, 2);
+        assertThat(coordinatorId(coordinator)).isEqualTo(2);
+
+        broker.scheduler.advance(AdvertisedLeaders.MAX_FAILOVER_MS);
+        assertLeader(metadata("t"), -1, 1);
+        assertThat(coordinatorId(findCoordinator())).isEqualTo(-1);
+    }
+
+    @Test
+    void requestsWaitForARestartingLeader() {
+        broker.scheduler.advance(AdvertisedLeaders.MAX_FAILOVER_MS - 1);
+        register(6, true);
+        FakeRequest metadata = metadata("t");
+        broker.scheduler.advance(1_000);
+        register(6, false);
+        broker.scheduler.advance(ShortWaits.POLL_MS);
+        assertLeader(metadata, 2, 1, 2);
+    }
+
+    @Test
+    void offlineAndHealthyTopicsDoNotWait() {
+        broker.cluster.createTopic("healthy", 1);
+        assertLeader(metadata("healthy"), 1, 1, 2);
+        assertLeader(metadata(ControlFixture.BLOCK_TOPIC), -1, 1, 2);
+    }
+
+    @Test
+    void theJavaClientDoesNotWait() {
+        FakeRequest request = new FakeRequest(
+                MetadataRequest.Builder.forTopicNames(List.of("t"), false).build());
+        broker.router.handle(new DelegatingRequest(request) {
+            @Override
+            public RequestContext context() {
+                RequestContext plain = super.context();
+                return new RequestContext(
+                        header(),
+                        connectionId(),
+                        clientAddress(),
+                        principal(),
+                        plain.listenerName,
+                        plain.securityProtocol,
+                        new ClientInformation("apache-kafka-java", "4"),
+                        false);
+            }
+        });
+        assertLeader(request, 2, 1, 2);
+    }
+
+    private static void assertLeader(FakeRequest request, int leaderId, Integer... listed) {
+        MetadataResponse response = request.response(MetadataResponse.class);
+        assertThat(response.brokers()).map(Node::id).containsExactlyInAnyOrder(listed);
+        assertThat(response.data().topics().iterator().next().partitions())
+                .isNotEmpty()
+                .allSatisfy(partition -> {
+                    assertThat(partition.leaderId()).isEqualTo(leaderId);
+                    assertThat(Errors.forCode(partition.errorCode()))
+                            .isEqualTo(leaderId < 0 ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE);
+                });
+    }
+
+    private static int coordinatorId(FakeRequest request) {
+        return request.response(FindCoordinatorResponse.class)
+                .coordinators()
+                .get(0)
+                .nodeId();
+    }
+
+    private FakeRequest metadata(String topic) {
+        return broker.send(new MetadataRequest.Builder(List.of(topic), false).build());
+    }
+
+    private FakeRequest findCoordinator() {
+        return broker.send(
+                new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g")))
+                        .build());
+    }
+
+    private void move(String topic, int leaderId) {
+        Uuid id = broker.cache.getTopicId(topic);
+        for (int partition = 0; partition < 3; partition++) {
+            broker.cluster.replay(List.of(new PartitionChangeRecord()
+                    .setTopicId(id)
+                    .setPartitionId(partition)
+                    .setLeader(leaderId)));
+        }
+    }
+
+    private void register(long brokerEpoch, boolean isFenced) {
+        RegisterBrokerRecord record = new RegisterBrokerRecord()
+                .setBrokerId(2)
+                .setBrokerEpoch(brokerEpoch)
+                .setFenced(isFenced);
+        record.endPoints()
+                .add(new RegisterBrokerRecord.BrokerEndpoint()
+                        .setName(MemoryCluster.LISTENER)
+                        .setHost("second.test")
+                        .setPort(9092));
+        broker.cluster.replay(List.of(record));
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.fake.FakeRequest;
+import io.freshet.broker.fake.ManualScheduler;
+import io.freshet.broker.partition.PartitionLog;
+import io.freshet.broker.partition.PartitionLogs;
+import io.freshet.protocol.KafkaRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.junit.jupiter.api.Test;
+
+class ReadinessGateTest {
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final List<KafkaRequest> handled = new ArrayList<>();
+    private boolean isReady;
+    private final PartitionLogs partitions = new PartitionLogs() {
+        @Override
+        public Optional<PartitionLog> log(TopicPartition partition) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean isArriving(TopicPartition partition) {
+            return !isReady && partition.partition() == 0;
+        }
+
+        @Override
+        public boolean mayServe() {
+            return isReady;
+        }
+
+        @Override
+        public void addLeadershipListener(LeadershipListener listener) {}
+    };
+    private final ReadinessGate gate =
+            new ReadinessGate(partitions, () -> !isReady, new ShortWaits(scheduler), handled::add);
+
+    @Test
+    void onlyRequestsThatCanSoonBeServedWait() {
+        KafkaRequest arriving = listOffsets(0);
+        KafkaRequest elsewhere = listOffsets(1);
+        KafkaRequest commit = new FakeRequest(OffsetCommitRequest.Builder.forTopicNames(new OffsetCommitRequestData())
+                .build());
+        List.of(arriving, commit, elsewhere).forEach(gate::handle);
+        scheduler.advance(1_000);
+        assertThat(handled).containsExactly(elsewhere);
+
+        isReady = true;
+        scheduler.advance(ShortWaits.POLL_MS);
+        assertThat(handled).containsExactly(elsewhere, arriving, commit);
+        assertThat(scheduler.taskCount()).isZero();
+    }
+
+    private static KafkaRequest listOffsets(int partition) {
+        ListOffsetsTopic topic = new ListOffsetsTopic()
+                .setName("t")
+                .setPartitions(List.of(new ListOffsetsPartition().setPartitionIndex(partition)));
+        return new FakeRequest(ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
+                .setTargetTimes(List.of(topic))
+                .build());
+    }
+}
