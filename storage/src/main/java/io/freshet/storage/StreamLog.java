@@ -4,6 +4,7 @@ package io.freshet.storage;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.stream.ManifestSummary;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,14 @@ public interface StreamLog {
 
     /** Whether appends are, or soon will be, rejected with THROTTLED because uploads lag behind this stream or its lane. */
     boolean isOverloaded();
+
+    /** Reports to the stream's WAL whether a client waits for the appends so far. */
+    default void expedite(Urgency urgency) {}
+
+    /** The maximum delay that {@link #expedite} can avoid; 0 if it has no effect. */
+    default int avoidableLingerMs() {
+        return 0;
+    }
 
     /**
      * Reads whole record batches from the one that holds {@code offset} on, up to {@code maxBytes} (at least one batch if

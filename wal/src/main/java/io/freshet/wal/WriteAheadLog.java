@@ -19,6 +19,14 @@ public interface WriteAheadLog extends AutoCloseable {
     /** Signals that a caller is waiting for the entries submitted so far, so they need not be delayed for batching. Never blocks. */
     default void hurry() {}
 
+    /** Like {@link #hurry}, but for clients: the requests that it adds are limited. Never blocks. */
+    default void expedite(Urgency urgency) {}
+
+    /** The maximum delay that {@link #expedite} can avoid; 0 if it has no effect. */
+    default int avoidableLingerMs() {
+        return 0;
+    }
+
     /**
      * Everything below {@code lsn} is not needed any more and its space may be used again. Never moves backwards.
      * Completes when the new start is durable.

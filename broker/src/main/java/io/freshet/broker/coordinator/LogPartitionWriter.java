@@ -10,6 +10,7 @@ import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.broker.partition.TransactionVerifier.Producer;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.Listener;
+import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class LogPartitionWriter implements PartitionWriter {
     private final Function<String, LogConfig> topicConfigs;
     private final TransactionVerifier transactions;
     private final Consumer<PartitionLog> onFailed;
+    private final Function<TopicPartition, Urgency> urgencies;
     private final Map<ListenerKey, Registration> registrations = new ConcurrentHashMap<>();
 
     /**
@@ -56,6 +58,17 @@ public final class LogPartitionWriter implements PartitionWriter {
             Function<String, LogConfig> topicConfigs,
             TransactionVerifier transactions,
             Consumer<PartitionLog> onFailed) {
+        this(partitions, topicConfigs, transactions, onFailed, partition -> Urgency.AWAITED);
+    }
+
+    /** @param urgencies whether clients wait for the current write to a partition, if it is outside a transaction */
+    public LogPartitionWriter(
+            PartitionLogs partitions,
+            Function<String, LogConfig> topicConfigs,
+            TransactionVerifier transactions,
+            Consumer<PartitionLog> onFailed,
+            Function<TopicPartition, Urgency> urgencies) {
+        this.urgencies = urgencies;
         this.partitions = partitions;
         this.topicConfigs = topicConfigs;
         this.transactions = transactions;
@@ -90,12 +103,14 @@ public final class LogPartitionWriter implements PartitionWriter {
             TopicPartition partition, VerificationGuard guard, MemoryRecords records, short transactionVersion) {
         ByteBuffer copy = ByteBuffer.allocate(records.sizeInBytes());
         copy.put(records.buffer().duplicate()).flip();
-        return open(partition)
-                .append(
+        PartitionLog log = open(partition);
+        long endOffset = log.append(
                         MemoryRecords.readableRecords(copy),
                         SharedBytes.unpooled(copy),
                         new AppendParams(AppendOrigin.COORDINATOR, guard, transactionVersion))
                 .endOffset();
+        log.expedite(records.firstBatch().isTransactional() ? Urgency.AWAITED : urgencies.apply(partition));
+        return endOffset;
     }
 
     /** Asked before offsets are committed inside a transaction; {@code apiVersion} is that of TxnOffsetCommit. */

@@ -48,7 +48,8 @@ public final class GroupApis {
         router.register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::describe));
         router.register(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::alter));
         router.register(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, ifEnabled(cache, SHARE, shareOffsets::delete));
-        router.register(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, cache, permissions));
+        router.register(
+                ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, groups.commits(), cache, permissions));
         router.register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, cache, permissions));
         router.register(
                 ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, groups.deletedOffsets(), cache, permissions));

@@ -58,6 +58,7 @@ public final class GroupCoordination implements AutoCloseable {
     private final GroupConfigManager groupConfigs;
     private final GroupCoordinatorService service;
     private final DeletedTopicOffsets deletedOffsets;
+    private final WaitingCommits commits;
     private final ExecutorService metadataThread;
     private final ExecutorService loaderThread;
     private volatile boolean closed;
@@ -86,6 +87,7 @@ public final class GroupCoordination implements AutoCloseable {
         this.groupConfigs = sources.configs;
         this.metadataThread = Threads.pool("group-coordinator-metadata", 1, METADATA_QUEUE_LENGTH);
         this.loaderThread = Threads.pool("group-coordinator-load", 1, METADATA_QUEUE_LENGTH);
+        this.commits = new WaitingCommits(parts.time()::nanoseconds);
         this.service = buildService(permissions, sources);
         this.deletedOffsets = new DeletedTopicOffsets(parts, service);
     }
@@ -111,7 +113,7 @@ public final class GroupCoordination implements AutoCloseable {
                 .withLoader(new LogCoordinatorLoader<>(
                         elections, new GroupCoordinatorRecordSerde(), loaderThread, parts.scheduler(), parts.time()))
                 .withWriter(new LogPartitionWriter(
-                        parts.partitions(), parts.topicConfigs(), transactions, elections::onFailed))
+                        parts.partitions(), parts.topicConfigs(), transactions, elections::onFailed, commits::urgency))
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(parts.metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(parts.registry(), parts.metrics()))
                 .withGroupConfigManager(groupConfigs)
@@ -130,6 +132,10 @@ public final class GroupCoordination implements AutoCloseable {
     /** The coordinator's own interface, for the handlers of the group APIs. */
     public GroupCoordinator coordinator() {
         return service;
+    }
+
+    WaitingCommits commits() {
+        return commits;
     }
 
     DeletedTopicOffsets deletedOffsets() {

@@ -25,10 +25,13 @@ import org.apache.kafka.metadata.MetadataCache;
  */
 final class OffsetCommitHandler implements RequestHandler {
     private final GroupCoordinator coordinator;
+    private final WaitingCommits commits;
     private final MetadataCache cache;
     private final Permissions permissions;
 
-    OffsetCommitHandler(GroupCoordinator coordinator, MetadataCache cache, Permissions permissions) {
+    OffsetCommitHandler(
+            GroupCoordinator coordinator, WaitingCommits commits, MetadataCache cache, Permissions permissions) {
+        this.commits = commits;
         this.coordinator = coordinator;
         this.cache = cache;
         this.permissions = permissions;
@@ -64,7 +67,10 @@ final class OffsetCommitHandler implements RequestHandler {
         }
         AsyncResponses.whenDone(
                 request,
-                coordinator.commitOffsets(CallContext.of(request), known, BufferSupplier.NO_CACHING),
+                commits.track(
+                        request,
+                        coordinator.partitionFor(body.groupId()),
+                        () -> coordinator.commitOffsets(CallContext.of(request), known, BufferSupplier.NO_CACHING)),
                 committed -> response.merge(committed).build());
     }
 

@@ -71,6 +71,7 @@ public final class FreshetMeters {
                         freshet_wal_s3_put_seconds | | Latency of successful PUT requests
                         freshet_wal_s3_slot_bytes | | Size of a slot
                         freshet_wal_s3_puts_total | | PUT requests for slots, including retries and hedged requests
+                        freshet_wal_s3_expedited_total | | Slots written ahead of the request budget because a client waited for them
                         freshet_wal_s3_hedges_total | | Hedged PUT requests, sent because the first request was slow
                         freshet_wal_s3_retries_total | | PUT requests retried after a failure
                         freshet_wal_s3_readbacks_total | | Slots read back to determine their writer
@@ -97,6 +98,7 @@ public final class FreshetMeters {
                         freshet_wal_express_put_seconds | | Latency of successful PUT requests
                         freshet_wal_express_slot_bytes | | Size of a slot
                         freshet_wal_express_puts_total | | PUT requests for slots to all three stores, including retries and hedged requests
+                        freshet_wal_express_expedited_total | | Slots written ahead of the request budget because a client waited for them
                         freshet_wal_express_hedges_total | | Hedged PUT requests, sent because the first request was slow
                         freshet_wal_express_retries_total | | PUT requests retried after a failure
                         freshet_wal_express_readbacks_total | | Slots read back to determine their writer

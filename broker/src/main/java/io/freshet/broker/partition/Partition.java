@@ -16,6 +16,7 @@ import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StateBlock;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.StreamLog.StreamRead;
+import io.freshet.wal.Urgency;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -208,6 +209,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         }
         load.topic().appended(records.sizeInBytes(), appended.endOffset() - appended.baseOffset());
         return appended;
+    }
+
+    @Override
+    public void expedite(Urgency urgency) {
+        stream.expedite(urgency);
     }
 
     public CopiedLog copy() {

@@ -3,6 +3,7 @@ package io.freshet.broker.partition;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.storage.StreamLog.StreamRead;
+import io.freshet.wal.Urgency;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -71,6 +72,9 @@ public interface PartitionLog {
      * @param memory the bytes of {@code records}; kept by reference until uploaded and evicted
      */
     Appended append(MemoryRecords records, SharedBytes memory, AppendParams params);
+
+    /** Reports to the partition's WAL whether a client waits for the appends so far. */
+    default void expedite(Urgency urgency) {}
 
     /**
      * Starts verifying that the producer's transaction includes this partition. The returned guard permits one append after the transaction

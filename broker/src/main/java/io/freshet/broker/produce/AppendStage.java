@@ -51,6 +51,7 @@ final class AppendStage {
     private final Clock clock;
     private final ShortWaits waits;
     private final ForwardedAppends forwarded;
+    private final WaitingProducers waiting;
     private final Counter bytesIn;
     private final ConcurrentLinkedQueue<PendingProduce> pending = new ConcurrentLinkedQueue<>();
     private final RejectedBatchOrder rejectedBatches = new RejectedBatchOrder();
@@ -61,6 +62,7 @@ final class AppendStage {
         this.permissions = permissions;
         this.clock = clock;
         this.waits = waits;
+        this.waiting = new WaitingProducers(clock);
         this.forwarded = new ForwardedAppends(rejectedBatches, partitions.led().mayServe(), clock);
         this.bytesIn = meters.counter("freshet.produce.bytes");
     }
@@ -77,7 +79,7 @@ final class AppendStage {
         KafkaRequest request = call.request();
         ProduceRequest body = call.body();
         short acks = body.acks();
-        PendingProduce response = new PendingProduce(request, body.data(), partitions, waits);
+        PendingProduce response = new PendingProduce(request, body.data(), partitions, waits, waiting.newRequest());
         Predicate<String> isWritable = permissions.topics(request, AclOperation.WRITE);
         for (ProducePart part : ProducePart.of(body.data())) {
             append(call, part, isWritable, response);
@@ -130,6 +132,10 @@ final class AppendStage {
                 rejectedBatches.requireOrder(batch, log, clock.nanoTime());
             }
             bytesIn.increment(records.sizeInBytes());
+            boolean isFirstOfTransaction = body.transactionalId() != null
+                    && log.openTransactions()
+                            .of(records.firstBatch().producerId())
+                            .isEmpty();
             SharedBytes memory = request.retainedPart(records.buffer());
             Appended appended;
             slot.appending(log.logStartOffset());
@@ -142,6 +148,12 @@ final class AppendStage {
                 rejectedBatches.appended(batch, log);
             }
             log.load().produced(records.sizeInBytes(), request.clientZone());
+            response.waiting()
+                    .appended(
+                            log.stream(),
+                            appended.endOffset() - appended.baseOffset(),
+                            records.sizeInBytes(),
+                            isFirstOfTransaction);
             slot.appended(log, appended);
         } catch (RuntimeException e) {
             slot.failed(e);
@@ -213,6 +225,7 @@ final class AppendStage {
     /** Responds to requests that have timed out; what they appended may still become durable. */
     void expire(long nowNanos) {
         rejectedBatches.expire(nowNanos);
+        waiting.expire(nowNanos);
         pending.removeIf(response -> response.hasResponse() || response.expireAt(nowNanos));
     }
 }

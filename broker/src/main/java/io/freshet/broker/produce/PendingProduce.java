@@ -62,6 +62,7 @@ final class PendingProduce {
     private final ShortWaits waits;
     private final ProduceResponseData response = new ProduceResponseData();
     private final List<Slot> slots;
+    private final WaitingProducers.Request waiting;
     /** One for each slot that is not filled yet, and one until {@link #seal}. */
     private final AtomicInteger open = new AtomicInteger(1);
 
@@ -72,10 +73,16 @@ final class PendingProduce {
     private final boolean isSilent;
     private volatile long deadlineNanos = Long.MAX_VALUE;
 
-    PendingProduce(KafkaRequest request, ProduceRequestData data, AppendTargets partitions, ShortWaits waits) {
+    PendingProduce(
+            KafkaRequest request,
+            ProduceRequestData data,
+            AppendTargets partitions,
+            ShortWaits waits,
+            WaitingProducers.Request waiting) {
         this.request = request;
         this.partitions = partitions;
         this.waits = waits;
+        this.waiting = waiting;
         this.isSilent = data.acks() == 0;
         this.slots = new ArrayList<>(data.topicData().size());
     }
@@ -102,8 +109,13 @@ final class PendingProduce {
     /** Called after all slots are created. Returns whether the response is complete; if not, {@code deadline} bounds the wait. */
     boolean seal(long deadline) {
         deadlineNanos = deadline;
+        waiting.signal(request.connectionId());
         filled();
         return responded.get();
+    }
+
+    WaitingProducers.Request waiting() {
+        return waiting;
     }
 
     boolean hasResponse() {
@@ -136,6 +148,7 @@ final class PendingProduce {
 
     private void filled() {
         if (open.decrementAndGet() == 0 && responded.compareAndSet(false, true)) {
+            waiting.responded();
             request.runOnEventLoop(isSilent ? this::settle : this::respond);
         }
     }

@@ -10,6 +10,7 @@ import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.broker.partition.WriteMode;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.wal.Urgency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,12 +139,14 @@ public record MarkerWriter(PartitionLogs partitions, GroupCoordinator groups, Ti
                 marker.producerId(),
                 marker.producerEpoch(),
                 new EndTransactionMarker(type, marker.coordinatorEpoch()));
-        return log.append(
+        CompletableFuture<Long> durable = log.append(
                         records,
                         SharedBytes.unpooled(records.buffer()),
                         new AppendParams(
                                 AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL, marker.transactionVersion()))
                 .durable();
+        log.expedite(Urgency.AWAITED);
+        return durable;
     }
 
     private static Errors errorOf(Throwable failure) {

@@ -12,6 +12,7 @@ import io.freshet.storage.StreamAppend;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.tail.StreamTail;
 import io.freshet.storage.tail.WalLane;
+import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +155,16 @@ final class OpenStream implements StreamLog {
     public boolean usesOnly(String name) {
         WalLane current = lane;
         return current.name().equals(name) && tail.isOnlyIn(current);
+    }
+
+    @Override
+    public void expedite(Urgency urgency) {
+        lane.wal().expedite(urgency);
+    }
+
+    @Override
+    public int avoidableLingerMs() {
+        return lane.wal().avoidableLingerMs();
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.freshet.tests.sim;
 
 import io.freshet.common.FreshetException;
+import io.freshet.wal.Urgency;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
 import java.util.Optional;
@@ -23,6 +24,16 @@ public class ForwardingWal implements WriteAheadLog {
     @Override
     public CompletableFuture<Void> trim(long lsn) {
         return real.trim(lsn);
+    }
+
+    @Override
+    public void expedite(Urgency urgency) {
+        real.expedite(urgency);
+    }
+
+    @Override
+    public int avoidableLingerMs() {
+        return real.avoidableLingerMs();
     }
 
     @Override

@@ -102,8 +102,8 @@ final class Costs {
                 servers.brokers() * (elapsedMs / uploadIntervalMs(servers.uploadIntervalMs(), outages) + rolls + 1)
                         + fullUploads
                         + 2L * servers.moves());
-        // Twice the request budget allows for batches that reach their maximum age, and for hedging.
-        long walPuts = 2 * (servers.wal().equals("express") ? 50 : 4) * elapsedMs / 1000 + 8;
+        // The ceiling for clients that wait, and a tenth for hedging.
+        long walPuts = (servers.wal().equals("express") ? 110 : 27) * elapsedMs / 1000 + 8;
         // The replicated WAL writes only its placement, when it withdraws or admits a store.
         report.atMost(
                 "PUTs of the WAL",

@@ -11,13 +11,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class BatchPacer {
     private final S3WalConfig.Batching batching;
-    private double tokens;
-    private long filledAtNs;
+    private final PutBudget budget;
 
     BatchPacer(S3WalConfig.Batching batching, long nowNs) {
         this.batching = batching;
-        this.tokens = batching.putBurst();
-        this.filledAtNs = nowNs;
+        this.budget = new PutBudget(batching.putsPerSecond(), batching.putBurst(), nowNs);
     }
 
     /**
@@ -28,11 +26,10 @@ final class BatchPacer {
      * @param putNs how long a put usually takes
      */
     long delayNs(long nowNs, long openedNs, boolean isFull, boolean isFlightEmpty, long putNs) {
-        fill(nowNs);
         if (isFull) {
             return 0;
         }
-        long untilTokenNs = tokens >= 1 ? 0 : (long) Math.ceil((1 - tokens) * 1e9 / batching.putsPerSecond());
+        long untilTokenNs = budget.delayNs(nowNs);
         long ageNs = nowNs - openedNs;
         long untilAgeNs = isFlightEmpty ? 0 : lingerNs(putNs) - ageNs;
         long untilMaxAgeNs = TimeUnit.MILLISECONDS.toNanos(batching.maxAgeMs()) - ageNs;
@@ -41,12 +38,11 @@ final class BatchPacer {
 
     /** Charges the put of a closed batch. A put that the size or age limit forced beyond the budget incurs no debt. */
     void closed(long nowNs) {
-        fill(nowNs);
-        tokens = Math.max(0, tokens - 1);
+        budget.spend(nowNs);
     }
 
     double tokens() {
-        return tokens;
+        return budget.tokens();
     }
 
     private long lingerNs(long putNs) {
@@ -54,11 +50,5 @@ final class BatchPacer {
         long min = TimeUnit.MILLISECONDS.toNanos(batching.minAgeMs());
         long max = TimeUnit.MILLISECONDS.toNanos(batching.maxAgeMs());
         return Math.max(min, Math.min(max, wanted));
-    }
-
-    private void fill(long nowNs) {
-        double earned = (nowNs - filledAtNs) * 1e-9 * batching.putsPerSecond();
-        tokens = Math.min(batching.putBurst(), tokens + earned);
-        filledAtNs = nowNs;
     }
 }

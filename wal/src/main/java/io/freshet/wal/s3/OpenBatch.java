@@ -13,7 +13,6 @@ final class OpenBatch {
     private List<WalEntry> entries = new ArrayList<>();
     private long sizeBytes;
     private long openedAtNs;
-    private long newestAtNs;
     private boolean isFull;
 
     OpenBatch(Queue<WalEntry> queue, int maxBytes) {
@@ -36,7 +35,6 @@ final class OpenBatch {
             if (entries.isEmpty()) {
                 openedAtNs = nowNs;
             }
-            newestAtNs = nowNs;
             entries.add(entry);
             sizeBytes += size;
             isFull = sizeBytes >= maxBytes;
@@ -69,11 +67,6 @@ final class OpenBatch {
 
     long sizeBytes() {
         return sizeBytes;
-    }
-
-    /** When its last entry was taken. */
-    long newestAtNs() {
-        return newestAtNs;
     }
 
     /** When its first entry was taken. */

@@ -8,6 +8,7 @@ import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.Urgency;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
 import java.util.List;
@@ -212,6 +213,18 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     @Override
+    public void expedite(Urgency urgency) {
+        if (urgency != Urgency.NONE && avoidableLingerMs() > 0) {
+            tasks.execute(() -> lane.expedite(urgency));
+        }
+    }
+
+    @Override
+    public int avoidableLingerMs() {
+        return config.batching().isBudgetStrict() ? 0 : config.batching().maxAgeMs();
+    }
+
+    @Override
     public long startLsn() {
         return trimmer.startLsn();
     }
@@ -238,7 +251,8 @@ public final class S3Wal implements WriteAheadLog {
         long slots = endLsn() - startLsn();
         boolean isDegraded = watch != null && watch.isDegraded();
         int maxSlots = isReplicated ? REPLICATED_SLOTS_BEFORE_UPLOAD : SLOTS_BEFORE_UPLOAD;
-        if ((isDegraded && slots > 0) || (!isInMainStore && slots >= maxSlots)) {
+        boolean isFast = !isInMainStore || lane.lastExpeditedSlot() >= startLsn();
+        if ((isDegraded && slots > 0) || (isFast && slots >= maxSlots)) {
             return URGENT_UPLOAD_AGE_MS;
         }
         return isReplicated ? REPLICATED_UPLOAD_AGE_MS : Long.MAX_VALUE;

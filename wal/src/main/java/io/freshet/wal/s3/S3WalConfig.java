@@ -76,8 +76,7 @@ public record S3WalConfig(
      *     that the put does not use
      * @param putsPerSecond the sustained rate of slots that are closed by age or by an idle lane; full batches are not delayed
      * @param putBurst the number of unused puts that may accumulate for a burst
-     * @param isBudgetStrict if false, a slot may also be put beyond the budget when all writers are waiting for responses, so that the cost
-     *     per byte does not increase ({@link WaitingWriters})
+     * @param isBudgetStrict if false, a slot may also be put beyond the budget when a client waits for it ({@link ExpeditedSlots})
      */
     public record Batching(
             int maxBytes,
@@ -95,6 +94,24 @@ public record S3WalConfig(
 
         /** For the replicated WAL, whose requests cost nothing. */
         public static final Batching IMMEDIATE = new Batching(1 << 20, 1, 1, 1, 1e6, 8, true);
+
+        /** At the default budget, this allows about one put to S3 after the other. */
+        private static final int CEILING_FACTOR = 6;
+
+        /** The same for stores that respond within a few milliseconds. */
+        private static final int MAX_CEILING_PER_SECOND = 100;
+
+        /** The limit on the rate of slots while clients wait for them. */
+        public double maxPutsPerSecond() {
+            return maxPutsPerSecond(putsPerSecond);
+        }
+
+        /** The same for another rate under a steady load. */
+        public double maxPutsPerSecond(double steady) {
+            return isBudgetStrict
+                    ? steady
+                    : Math.max(steady, Math.min(CEILING_FACTOR * steady, MAX_CEILING_PER_SECOND));
+        }
 
         /** With a budget that is not strict. */
         public Batching(

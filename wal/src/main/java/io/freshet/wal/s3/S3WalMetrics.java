@@ -20,6 +20,7 @@ final class S3WalMetrics implements AutoCloseable {
     private final Counter puts;
     private final Counter bytes;
     private final Counter hedges;
+    private final Counter expedited;
     private final Counter retries;
     private final Counter readBacks;
     private final Counter records;
@@ -34,6 +35,8 @@ final class S3WalMetrics implements AutoCloseable {
         puts = counter(prefix + "puts", "PUT requests for slots, including hedged requests and retries");
         bytes = counter(prefix + "bytes", "Bytes of slots made durable");
         hedges = counter(prefix + "hedges", "Hedged PUT requests, sent because the first request was slow");
+        expedited = counter(
+                prefix + "expedited", "Slots written ahead of the request budget because a client waited for them");
         retries = counter(prefix + "retries", "PUT requests retried after a failure");
         readBacks = counter(prefix + "readbacks", "Slots read back to determine their writer");
         records = counter(prefix + "records", "Entries made durable");
@@ -44,7 +47,8 @@ final class S3WalMetrics implements AutoCloseable {
         putTime = timer(prefix + "put", "Latency of a successful PUT request");
         age = timer(prefix + "age", "Age of a batch when it was closed");
         latency = timer(prefix + "latency", "Time from a batch's first entry to its acknowledgment");
-        registered.addAll(List.of(puts, bytes, hedges, retries, readBacks, records, slotBytes, putTime, age, latency));
+        registered.addAll(
+                List.of(puts, bytes, hedges, expedited, retries, readBacks, records, slotBytes, putTime, age, latency));
     }
 
     private Counter counter(String name, String description) {
@@ -66,6 +70,10 @@ final class S3WalMetrics implements AutoCloseable {
 
     void put() {
         puts.increment();
+    }
+
+    void expedited() {
+        expedited.increment();
     }
 
     void hedged() {

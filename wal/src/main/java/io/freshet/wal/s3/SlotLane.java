@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.runtime.TaskBatch;
 import io.freshet.common.stream.WalEpochs;
+import io.freshet.wal.Urgency;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
@@ -38,7 +39,7 @@ final class SlotLane implements SlotWrite.Listener {
     private final OpenBatch batch;
     private final LongAdder pendingBytes;
     private final BatchPacer pacer;
-    private final WaitingWriters writers;
+    private final ExpeditedSlots expedited;
     private final FenceWatch fenceWatch;
     private final SlotIds ids;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -53,6 +54,7 @@ final class SlotLane implements SlotWrite.Listener {
     private boolean isHurried;
     private long stallLoggedAtNs;
     private volatile long ackedSlots;
+    private volatile long lastExpeditedSlot = -1;
     private volatile int slotsInFlight;
     private volatile @Nullable FreshetException stalledBy;
     private volatile @Nullable FreshetException failure;
@@ -77,7 +79,7 @@ final class SlotLane implements SlotWrite.Listener {
         this.batch = new OpenBatch(entries, config.batching().maxBytes());
         this.pendingBytes = pendingBytes;
         this.pacer = new BatchPacer(config.batching(), now());
-        this.writers = new WaitingWriters(config.batching());
+        this.expedited = new ExpeditedSlots(config.batching(), now());
         this.fenceWatch = new FenceWatch(parts.services.clock(), config.proofLimitMs(), opened);
         this.ids = new SlotIds(parts.registry, parts.slots.tasks(), parts.slots.retries(), this::fail);
         this.stallLoggedAtNs = now() - STALL_LOG_PERIOD_NS;
@@ -97,6 +99,13 @@ final class SlotLane implements SlotWrite.Listener {
         isHurried = true;
     }
 
+    /** A client waits for the entries so far, which may be in flight already. Within a task. */
+    void expedite(Urgency urgency) {
+        if (!batch.isEmpty() || !entries.isEmpty()) {
+            expedited.signal(now(), urgency);
+        }
+    }
+
     /** Puts every batch that is due; arms a timer for the next one. */
     void round() {
         if (failure != null || hasEnded) {
@@ -105,7 +114,12 @@ final class SlotLane implements SlotWrite.Listener {
         }
         while (isBatchReady()) {
             long nowNs = now();
-            long delayNs = isClosing || isHurried ? 0 : delayNs(nowNs);
+            long lingerNs = isClosing || isHurried ? 0 : lingerNs(nowNs);
+            long delayNs = inFlight.isEmpty()
+                    ? Math.min(
+                            lingerNs,
+                            expedited.delayNs(nowNs, parts.slots.targets().medianNs()))
+                    : lingerNs;
             if (delayNs > 0) {
                 // A replica responds about as soon as a timer would fire.
                 if (inFlight.isEmpty() || !parts.slots.targets().areReplicas()) {
@@ -113,7 +127,7 @@ final class SlotLane implements SlotWrite.Listener {
                 }
                 return;
             }
-            launch(nowNs);
+            launch(nowNs, lingerNs > 0);
             if (failure != null) {
                 return;
             }
@@ -126,22 +140,13 @@ final class SlotLane implements SlotWrite.Listener {
         }
     }
 
-    private long delayNs(long nowNs) {
-        long lingerNs = pacer.delayNs(
+    private long lingerNs(long nowNs) {
+        return pacer.delayNs(
                 nowNs,
                 batch.openedAtNs(),
                 batch.isFull(),
                 inFlight.isEmpty(),
                 parts.slots.targets().medianNs());
-        return inFlight.isEmpty() && !config.batching().isBudgetStrict()
-                ? Math.min(
-                        lingerNs,
-                        writers.delayNs(
-                                nowNs,
-                                batch.newestAtNs(),
-                                batch.sizeBytes(),
-                                batch.entries().size()))
-                : lingerNs;
     }
 
     private boolean isBatchReady() {
@@ -173,7 +178,7 @@ final class SlotLane implements SlotWrite.Listener {
         }
     }
 
-    private void launch(long nowNs) {
+    private void launch(long nowNs, boolean isExpedited) {
         disarm();
         long openedAtNs = batch.openedAtNs();
         List<WalEntry> entriesOfSlot = batch.entries();
@@ -181,7 +186,11 @@ final class SlotLane implements SlotWrite.Listener {
                 new SlotKey(config.brokerId(), config.brokerEpoch(), nextSlot), config.brokerId(), ids.next());
         boolean isLarge = batch.isFull() || batch.sizeBytes() >= LARGE_SLOT_BYTES;
         SlotWrite slot = new SlotWrite(parts.slots, name, isLarge, entriesOfSlot, openedAtNs, this);
-        writers.closed(nowNs, openedAtNs, batch.sizeBytes(), entriesOfSlot.size());
+        expedited.closed(nowNs, isExpedited);
+        if (isExpedited) {
+            lastExpeditedSlot = nextSlot;
+            parts.slots.metrics().expedited();
+        }
         batch.close();
         pacer.closed(nowNs);
         parts.slots.metrics().closed(nowNs - openedAtNs);
@@ -216,7 +225,7 @@ final class SlotLane implements SlotWrite.Listener {
             slotsInFlight = inFlight.size();
             fenceWatch.proved(slot.startedAtNs(), slot.startedAtWallMs());
             if (inFlight.isEmpty()) {
-                writers.onResponse(now(), batch.sizeBytes(), batch.entries().size());
+                expedited.written(now(), slot.payloadBytes(), batch.sizeBytes());
             }
             SlotWrite written = slot;
             TaskBatch.collect(() -> complete(written));
@@ -389,6 +398,10 @@ final class SlotLane implements SlotWrite.Listener {
 
     long endLsn() {
         return ackedSlots;
+    }
+
+    long lastExpeditedSlot() {
+        return lastExpeditedSlot;
     }
 
     boolean hasEnded() {

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.wal.ProducerWindow;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
 import java.util.ArrayList;
@@ -68,30 +69,103 @@ class S3WalWritersTest {
 
     /** A producer with requests of {@code batches} batches that sends a new request for each response. */
     private void closedLoop(int requests, int batches) {
+        ProducerWindow window = new ProducerWindow(now());
         for (int i = 0; i < requests; i++) {
-            cluster.runtime.schedule(i, () -> request(batches));
+            cluster.runtime.schedule(i, () -> request(window, batches));
         }
     }
 
-    private void request(int batches) {
+    private void request(ProducerWindow window, int batches) {
         int[] left = {batches};
         Runnable onDurable = () -> {
             if (--left[0] > 0) {
                 return;
             }
+            window.responded(now(), batches, (long) batches * BATCH_BYTES);
             if (leaving > 0) {
                 leaving--;
             } else {
-                cluster.runtime.schedule(1 + random.nextInt(6), () -> request(batches));
+                cluster.runtime.schedule(1 + random.nextInt(6), () -> request(window, batches));
             }
         };
         for (int i = 1; i < batches; i++) {
             append(batch, onDurable);
         }
-        if (isLastBatchLate) {
-            cluster.runtime.schedule(1, () -> append(batch, onDurable));
-        } else {
+        Runnable last = () -> {
             append(batch, onDurable);
+            signal(window, batches, batches * BATCH_BYTES);
+        };
+        if (isLastBatchLate) {
+            cluster.runtime.schedule(1, last);
+        } else {
+            last.run();
+        }
+    }
+
+    private long now() {
+        return cluster.runtime.nanoTime();
+    }
+
+    private void signal(ProducerWindow window, int records, int bytes) {
+        owner.wal().expedite(window.sent(now(), records, bytes, owner.wal().avoidableLingerMs()));
+    }
+
+    /** A connection that accumulates records of 1 KiB while it has its maximum of requests in flight. */
+    private final class Client {
+        final ProducerWindow window = new ProducerWindow(now());
+        int freeRequests;
+        int queued;
+        int acknowledged;
+        boolean isLingering;
+        Runnable onResponse = () -> {};
+
+        Client(int maxRequests) {
+            freeRequests = maxRequests;
+        }
+
+        /** Sends one record after the other. */
+        Client synchronous(int pauseMs) {
+            onResponse = () -> cluster.runtime.schedule(pauseMs, () -> offer(1));
+            offer(1);
+            return this;
+        }
+
+        void steady(double perSecond, boolean isRegular) {
+            int records = (int) Math.ceil(perSecond / 200);
+            double gapMs = 1000 * records / perSecond * (isRegular ? 1 : -Math.log(1 - random.nextDouble()));
+            cluster.runtime.schedule(Math.round(gapMs), () -> {
+                offer(records);
+                steady(perSecond, isRegular);
+            });
+        }
+
+        void offer(int records) {
+            queued += records;
+            if (!isLingering && queued > 0 && freeRequests > 0) {
+                isLingering = true;
+                cluster.runtime.schedule(1, this::send);
+            }
+        }
+
+        private void send() {
+            int records = Math.min(queued, 256);
+            isLingering = false;
+            freeRequests--;
+            append(new byte[records], () -> {
+                window.responded(now(), records, records * 1024L);
+                freeRequests++;
+                acknowledged += records;
+                offer(0);
+                onResponse.run();
+            });
+            signal(window, records, records * 1024);
+            offer(-records);
+        }
+    }
+
+    private void steadyClients(int count, int maxRequests, double perSecond, boolean isRegular) {
+        for (int i = 0; i < count; i++) {
+            cluster.runtime.schedule(random.nextInt(1000), () -> new Client(maxRequests).steady(perSecond, isRegular));
         }
     }
 
@@ -244,5 +318,14 @@ class S3WalWritersTest {
         lane.measure(5);
         Pace pace = lane.measure(60);
         assertThat(pace.putsPerSecond).as(text(pace)).isLessThan(4.6);
+    }
+
+    @Test
+    void aProducerThatWaitsIsFastBesideOtherTraffic() {
+        steadyClients(3, 5, 100, false);
+        measure(3);
+        Client client = new Client(1).synchronous(2);
+        measure(20);
+        assertThat(client.acknowledged / 20).isGreaterThanOrEqualTo(15);
     }
 }

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects a producer whose throughput is limited by latency. A <i>round</i> lasts from a request to the next response, and the
+ * <i>window</i> is what the producer has in flight at the end of a slow round. A producer that waits fills its window in every round,
+ * however short, whereas one that keeps up sends less when responses come sooner. Time is an argument. Thread-safe.
+ */
+public final class ProducerWindow {
+    private static final double FULL = 7 / 8.0;
+    private static final int MAX_PROBATION_ROUNDS = 32;
+
+    /** The limit of Kafka's idempotent producers. */
+    private static final int MAX_REQUESTS = 5;
+
+    /** Half of the default {@code batch.size}. */
+    private static final int LARGE_REQUEST_BYTES = 8192;
+
+    private final WaitShare share;
+    private int requests;
+    private long records;
+    private long bytes;
+    private double windowRecords;
+    private double windowBytes;
+    private int lastRoundRequests;
+    private boolean isMeasured;
+    private boolean isInRound;
+    private long slowAtNs;
+    private int fullRounds;
+
+    /** The consecutive full rounds that are required. It grows whenever a faster response has not raised the throughput. */
+    private int probationRounds;
+
+    public ProducerWindow(long nowNs) {
+        this.share = new WaitShare(nowNs);
+    }
+
+    /** @param lingerMs how long the request can be delayed for batching */
+    public synchronized Urgency sent(long nowNs, long requestRecords, long requestBytes, int lingerMs) {
+        if (!isInRound) {
+            isInRound = true;
+            slowAtNs = nowNs + TimeUnit.MILLISECONDS.toNanos(lingerMs) * 2 / 3;
+        }
+        requests++;
+        records += requestRecords;
+        bytes += requestBytes;
+        boolean isWaiting = isFull() && share.begin(nowNs) && fullRounds >= probationRounds;
+        if (!isMeasured || !(isWaiting || hasBacklog(requestBytes))) {
+            return Urgency.NONE;
+        }
+        return requests == lastRoundRequests ? Urgency.BLOCKED : Urgency.AWAITED;
+    }
+
+    /** Called once for each {@link #sent}, with the same amounts. */
+    public synchronized void responded(long nowNs, long requestRecords, long requestBytes) {
+        if (isInRound) {
+            isInRound = false;
+            share.end(nowNs);
+            endRound(nowNs - slowAtNs >= 0);
+        }
+        requests--;
+        records -= requestRecords;
+        bytes -= requestBytes;
+    }
+
+    private boolean isFull() {
+        return records >= FULL * windowRecords || bytes >= FULL * windowBytes;
+    }
+
+    /** A producer that keeps up sends what has accumulated in its first requests, so its last one is small. */
+    private boolean hasBacklog(long requestBytes) {
+        return requests == MAX_REQUESTS
+                && lastRoundRequests == MAX_REQUESTS
+                && bytes >= windowBytes / 2
+                && requestBytes >= Math.max(LARGE_REQUEST_BYTES, bytes / requests / 2);
+    }
+
+    private void endRound(boolean isSlow) {
+        if (isFull()) {
+            fullRounds = Math.min(fullRounds + 1, 2 * MAX_PROBATION_ROUNDS);
+        } else if (fullRounds > 0) {
+            if (fullRounds > probationRounds + 3) {
+                probationRounds = 0;
+            } else if (isMeasured) {
+                probationRounds = Math.min(MAX_PROBATION_ROUNDS, 2 * probationRounds + 1);
+            }
+            fullRounds = 0;
+        }
+        windowRecords = Math.max(records, isSlow ? (windowRecords + records) / 2 : windowRecords);
+        windowBytes = Math.max(bytes, isSlow ? (windowBytes + bytes) / 2 : windowBytes);
+        lastRoundRequests = requests;
+        isMeasured |= isSlow;
+    }
+}
