@@ -2,16 +2,21 @@
 package io.freshet.console;
 
 import io.freshet.broker.http.HttpPermissions;
+import io.freshet.broker.lag.GroupLag;
 import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.peers.Peers.Responses;
 import io.freshet.protocol.ConnectedClient;
+import io.freshet.protocol.ConnectedClient.Waits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -20,6 +25,11 @@ import org.apache.kafka.image.MetadataImage;
 /** {@code /api/clients} and {@code /api/access}: who is connected, and who may do what. */
 record AccessEndpoints(ClusterView view) {
     private static final int MAX_ROWS = 1_000;
+    private static final int MIN_LAG_RECORDS = 100;
+
+    /** Users cannot change the settings of these clients. */
+    private static final Pattern INTERNAL_CLIENT_ID =
+            Pattern.compile("(broker|share-dead-letters)-[0-9]+|freshet-(console|link|table).*");
 
     private static final Comparator<Acl> BY_PRINCIPAL =
             Comparator.comparing(Acl::principal).thenComparing(Acl::resource);
@@ -38,7 +48,10 @@ record AccessEndpoints(ClusterView view) {
             String software,
             String version,
             int connections,
-            List<Integer> brokers) {}
+            List<Integer> brokers,
+            List<Limit> limits) {}
+
+    record Limit(ClientLimit kind, String what, String advice) {}
 
     /** An ACL, in Kafka's words. */
     record Acl(String principal, String permission, String operation, String resource, String pattern, String host) {}
@@ -49,33 +62,72 @@ record AccessEndpoints(ClusterView view) {
     private record ClientKey(String clientId, String principal, String address, String software, String version) {}
 
     CompletableFuture<Listing<Client>> clients(Map<String, String> parameters) {
+        boolean isLimitedOnly = Boolean.parseBoolean(parameters.get("limited"));
         return view.peers()
                 .queryAll(PeerRequest.about(NodeRequestHandler.CLIENTS), NodeReports.Clients.class)
-                .thenApply(responses -> {
-                    Map<ClientKey, List<Integer>> brokers = new HashMap<>();
-                    responses
-                            .byBroker()
-                            .forEach((id, response) -> response.clients()
-                                    .forEach(client -> brokers.computeIfAbsent(who(client), key -> new ArrayList<>())
-                                            .add(id)));
-                    List<Client> rows = new ArrayList<>();
-                    brokers.forEach((who, ids) -> rows.add(new Client(
-                            who.clientId,
-                            who.principal,
-                            who.address,
-                            who.software,
-                            who.version,
-                            ids.size(),
-                            List.copyOf(new TreeSet<>(ids)))));
-                    return Listing.of(
-                            rows,
-                            client -> client.clientId() + " " + client.principal() + " " + client.address() + " "
-                                    + client.software(),
-                            ORDERS,
-                            "name",
-                            parameters,
-                            responses.silent());
-                });
+                .thenCompose(responses -> laggingGroups(responses)
+                        .thenApply(lagging -> Listing.of(
+                                rows(responses.byBroker(), lagging)
+                                        .filter(client -> !isLimitedOnly || !client.limits.isEmpty())
+                                        .toList(),
+                                client -> client.clientId() + " " + client.principal() + " " + client.address() + " "
+                                        + client.software(),
+                                ORDERS,
+                                "name",
+                                parameters,
+                                responses.silent())));
+    }
+
+    /** Lag is expensive to compute, so it is only requested if some advice depends on it. */
+    private CompletableFuture<Set<String>> laggingGroups(Responses<NodeReports.Clients> clients) {
+        if (clients.byBroker().values().stream()
+                .flatMap(report -> waits(report.clients()))
+                .noneMatch(ClientLimit::isCommitting)) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        return view.groups()
+                .thenApply(groups -> groups.byBroker().values().stream()
+                        .flatMap(report -> report.groups().stream())
+                        .filter(group -> group.records() >= MIN_LAG_RECORDS)
+                        .map(GroupLag::group)
+                        .collect(Collectors.toSet()));
+    }
+
+    static Stream<Client> rows(Map<Integer, NodeReports.Clients> reports, Set<String> laggingGroups) {
+        Map<ClientKey, Map<Integer, List<ConnectedClient>>> clients = new HashMap<>();
+        reports.forEach((broker, report) -> {
+            for (ConnectedClient connection : report.clients()) {
+                clients.computeIfAbsent(who(connection), key -> new TreeMap<>())
+                        .computeIfAbsent(broker, key -> new ArrayList<>())
+                        .add(connection);
+            }
+        });
+        return clients.entrySet().stream().map(client -> row(client.getKey(), client.getValue(), laggingGroups));
+    }
+
+    private static Client row(ClientKey who, Map<Integer, List<ConnectedClient>> brokers, Set<String> laggingGroups) {
+        List<List<Waits>> waits = brokers.values().stream()
+                .map(connections -> waits(connections).toList())
+                .toList();
+        List<Limit> limits = ClientLimit.of(waits, laggingGroups::contains).stream()
+                .map(limit -> new Limit(
+                        limit,
+                        limit.description,
+                        ClientLibrary.of(who.software, who.clientId).advice(limit)))
+                .toList();
+        return new Client(
+                who.clientId,
+                who.principal,
+                who.address,
+                who.software,
+                who.version,
+                brokers.values().stream().mapToInt(List::size).sum(),
+                List.copyOf(brokers.keySet()),
+                INTERNAL_CLIENT_ID.matcher(who.clientId).matches() ? List.of() : limits);
+    }
+
+    private static Stream<Waits> waits(List<ConnectedClient> connections) {
+        return connections.stream().map(ConnectedClient::waits).filter(Objects::nonNull);
     }
 
     private static ClientKey who(ConnectedClient client) {

@@ -45,6 +45,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final String id;
     private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order;
+    private final WriteWaits waits = new WriteWaits();
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -79,7 +80,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** Who is at the other end, as far as that is known. Any thread. */
     ConnectedClient client() {
-        return parser.client();
+        return parser.client(waits.lastWindow(parts.clock().wallMs()));
     }
 
     @Override
@@ -348,6 +349,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             if (request.body() instanceof ApiVersionsRequest versions && versions.hasUnsupportedRequestVersion()) {
                 request.respond(versions.getErrorResponse(0, Errors.UNSUPPORTED_VERSION.exception()));
             } else if (authenticator == null || !authenticator.takes(request, this)) {
+                request.writeKind = waits.classify(request.body());
                 dispatch(request);
             }
             request.handledNanos = parts.clock().nanoTime();
@@ -432,6 +434,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private void write(PendingRequest request) {
         List<ByteBuf> buffers = request.takeOutgoing();
         long writtenNanos = parts.clock().nanoTime();
+        if (request.writeKind != null) {
+            waits.completed(
+                    request.writeKind,
+                    writtenNanos - request.beganNanos,
+                    order.pendingCount() + 1,
+                    parts.clock().wallMs());
+        }
         if (buffers.isEmpty()) {
             unsentFetches -= request.isFetch() ? 1 : 0;
             recordDone(request, writtenNanos);

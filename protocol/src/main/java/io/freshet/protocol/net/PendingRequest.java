@@ -47,6 +47,8 @@ final class PendingRequest implements KafkaRequest {
     long handledNanos;
     long respondedNanos;
 
+    WriteWaits.@Nullable Kind writeKind;
+
     /** Set on the event loop when the response is ready; empty for a request without a response. */
     @Nullable
     List<ByteBuf> outgoing;

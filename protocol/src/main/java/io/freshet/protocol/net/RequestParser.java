@@ -57,7 +57,7 @@ final class RequestParser {
     }
 
     /** What is known of the client by now. Any thread. */
-    ConnectedClient client() {
+    ConnectedClient client(ConnectedClient.@Nullable Waits waits) {
         KafkaPrincipal user = principal;
         String id = clientId;
         ClientInformation reported = clientInformation;
@@ -67,7 +67,8 @@ final class RequestParser {
                 user == null ? "" : user.toString(),
                 id == null ? "" : id,
                 reported.softwareName(),
-                reported.softwareVersion());
+                reported.softwareVersion(),
+                waits);
     }
 
     /** A request and the context that it came in. */

@@ -7,6 +7,7 @@ import { bytes, count, duration, plural, rate } from "../format.js";
 import { Command, Empty, Facts, Loaded, Page, html, to } from "../parts.js";
 import { Rows } from "../table.js";
 import { state } from "./broker.js";
+import { LimitedClients } from "./clients.js";
 import { Events, Problems } from "./health.js";
 
 const BROKERS = [
@@ -51,6 +52,7 @@ export function Overview() {
     cluster,
   ) => html`
     <${ZoneRouting} cluster=${cluster} />
+    <${LimitedClients} />
     <${Facts} facts=${[
       [
         "Active brokers",
