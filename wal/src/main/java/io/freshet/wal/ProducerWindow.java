@@ -47,7 +47,8 @@ public final class ProducerWindow {
         records += requestRecords;
         bytes += requestBytes;
         boolean isWaiting = isFull() && share.begin(nowNs) && fullRounds >= probationRounds;
-        if (!isMeasured || !(isWaiting || hasBacklog(requestBytes))) {
+        // A producer that has never had two records in flight needs no slow round to show its window.
+        if ((!isMeasured && windowRecords > 1) || !(isWaiting || hasBacklog(requestBytes))) {
             return Urgency.NONE;
         }
         return requests == lastRoundRequests ? Urgency.BLOCKED : Urgency.AWAITED;
@@ -81,7 +82,8 @@ public final class ProducerWindow {
         if (isFull()) {
             fullRounds = Math.min(fullRounds + 1, 2 * MAX_PROBATION_ROUNDS);
         } else if (fullRounds > 0) {
-            if (fullRounds > probationRounds + 3) {
+            // A small window is often filled by chance.
+            if (fullRounds >= probationRounds + (windowBytes < LARGE_REQUEST_BYTES ? MAX_PROBATION_ROUNDS : 4)) {
                 probationRounds = 0;
             } else if (isMeasured) {
                 probationRounds = Math.min(MAX_PROBATION_ROUNDS, 2 * probationRounds + 1);

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Whether a client has recently spent more than a quarter of its time waiting for this broker. That includes a client that takes turns
- * among three brokers, and excludes one that writes once a second. Time is an argument. Not thread-safe.
+ * among three brokers, and excludes one that writes once a second or on a timer. Time is an argument. Not thread-safe.
  */
 public final class WaitShare {
     private static final int WAIT_WEIGHT = 3;
@@ -17,22 +17,47 @@ public final class WaitShare {
     private long balanceNs = -MEMORY_NS;
     private long changedAtNs;
     private boolean isWaiting;
+    private boolean isExceeded;
+    private long beganAtNs;
+    private final Variation waits = new Variation();
+    private final Variation intervals = new Variation();
+
+    /** The moving average of the differences between consecutive durations. */
+    private static final class Variation {
+        long lastNs;
+        long averageNs;
+
+        void add(long durationNs) {
+            averageNs += (Math.min(MEMORY_NS / 4, Math.abs(durationNs - lastNs)) - averageNs) / 4;
+            lastNs = durationNs;
+        }
+    }
 
     public WaitShare(long nowNs) {
         this.changedAtNs = nowNs;
+        this.beganAtNs = nowNs;
     }
 
     /** Begins a wait, unless one is in progress. Returns whether the share is exceeded. */
     public boolean begin(long nowNs) {
         if (!isWaiting) {
+            intervals.add(nowNs - beganAtNs);
+            beganAtNs = nowNs;
             change(nowNs, -Math.max(0, nowNs - changedAtNs - TURNAROUND_NS));
+            if (balanceNs > 0 && !isExceeded) {
+                // The wait now moves to the client's other brokers, which need time to detect it too.
+                balanceNs = MEMORY_NS;
+            }
+            isExceeded = balanceNs > 0;
         }
-        return balanceNs > 0;
+        // The requests of a timer are evenly spaced, however long each one takes.
+        return isExceeded && intervals.averageNs >= waits.averageNs / 4;
     }
 
     /** Ends the wait, if one is in progress. */
     public void end(long nowNs) {
         if (isWaiting) {
+            waits.add(nowNs - beganAtNs);
             change(nowNs, WAIT_WEIGHT * (nowNs - changedAtNs));
         }
     }

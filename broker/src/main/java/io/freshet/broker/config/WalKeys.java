@@ -202,9 +202,9 @@ public final class WalKeys {
                         "The request budget of the S3 WAL: the number of objects per second that it may write before"
                                 + " a batch is full or reaches wal.s3.batch.age.max.ms. Up to eight unused requests"
                                 + " accumulate for bursts. If not set, the budget is one request per maximum"
-                                + " linger time, and a batch is also written when all producers are waiting for"
-                                + " responses and it is as large as the batches that lingered, which lowers latency"
-                                + " for the same number of requests per GiB.")
+                                + " linger time, and batches that a client waits for (offset commits, transactions, synchronous"
+                                + " or saturated producers) are written sooner. Beside other traffic, that can raise the requests to six"
+                                + " times the budget, but not above 100 per second. Setting this key disables that.")
                 .define(
                         WAL_S3_PUTS_IN_FLIGHT,
                         INT,

@@ -12,6 +12,7 @@ import io.freshet.storage.StoredRange;
 import io.freshet.storage.StreamAppend;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.tail.BatchSlices;
+import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class ScriptedStream implements StreamLog {
     private long uploadedEndOffset;
     public @Nullable FreshetException rejection;
     public boolean closed;
+    public final List<Urgency> urgencies = new ArrayList<>();
     /** Otherwise reads return nothing. */
     public boolean isReadable;
 
@@ -274,5 +276,15 @@ public final class ScriptedStream implements StreamLog {
     public void close(boolean deleted) {
         closed = true;
         fail();
+    }
+
+    @Override
+    public synchronized void expedite(Urgency urgency) {
+        urgencies.add(urgency);
+    }
+
+    @Override
+    public int avoidableLingerMs() {
+        return 250;
     }
 }

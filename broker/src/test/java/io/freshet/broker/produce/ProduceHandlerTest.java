@@ -18,6 +18,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.wal.Urgency;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -600,5 +601,28 @@ class ProduceHandlerTest {
         FakeRequest request = new FakeRequest(new ProduceRequest(data, (short) version));
         requested.add(request);
         return request;
+    }
+
+    @Test
+    void aProducerThatWaitsForEachRecordIsReportedToTheWal() {
+        for (int i = 0; i < 4; i++) {
+            send(-1, 9, part(0, PartitionFixture.plain(1)));
+            nowNanos += 250_000_000;
+            stream.durable(1);
+        }
+        assertThat(stream.urgencies).containsExactly(Urgency.NONE, Urgency.NONE, Urgency.BLOCKED, Urgency.BLOCKED);
+    }
+
+    @Test
+    void onlyTheRecordsOfAYoungTransactionAreExpedited() {
+        transactional(0);
+        verifications.get(0).complete(Map.of(new TopicPartition("t", 0), Errors.NONE));
+        stream.durable(1);
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            nowNanos += 400_000_000;
+            transactional(sequence);
+            stream.durable(1);
+        }
+        assertThat(stream.urgencies).containsExactly(Urgency.AWAITED, Urgency.AWAITED, Urgency.NONE);
     }
 }

@@ -242,7 +242,8 @@ public final class Costs {
                             laterMs,
                             1000.0 / laterMs),
                     "Produce latency on the " + (lane.equals(WalKeys.S3) ? "S3" : lane) + " WAL increases by up to "
-                            + (laterMs - floor.slotAgeMs) + " ms");
+                            + (laterMs - floor.slotAgeMs) + " ms, and by up to " + laterMs
+                            + " ms for commits and producers that wait");
         });
         if (zoneReport != null && !zoneReport.isRouting()) {
             add(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicationPerGb for Kafka's two copies of it in other zones
  * @param breakEvenMibPerSecond the throughput above which the lane is cheaper than those copies; null if there is none
  * @param assumesFreeTransfer whether transfer to stores in other zones has no price
+ * @param ceiling the floor and the slots that waiting clients can add; 0 from older brokers
  */
 public record ExpressEstimate(
         double slotsPerSecond,
@@ -26,7 +27,8 @@ public record ExpressEstimate(
         double perGb,
         double replicationPerGb,
         @Nullable Double breakEvenMibPerSecond,
-        boolean assumesFreeTransfer) {
+        boolean assumesFreeTransfer,
+        double ceiling) {
     private static final double MONTH_SECONDS = Costs.MONTH_MS / 1000;
     private static final int KAFKA_FOLLOWERS = 2;
     private static final int MARK_READS_PER_SECOND = EXPRESS_STORES;
@@ -52,6 +54,10 @@ public record ExpressEstimate(
                 perGb,
                 replicationPerGb,
                 breaksEven ? bytesPerSecond / (1 << 20) : null,
-                express.otherZoneGb() == 0);
+                express.otherZoneGb() == 0,
+                floor
+                        + express.writes(MONTH_SECONDS
+                                * (batching.maxPutsPerSecond(slotsPerSecond) - slotsPerSecond)
+                                * EXPRESS_STORES));
     }
 }

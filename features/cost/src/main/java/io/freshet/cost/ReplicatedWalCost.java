@@ -25,7 +25,8 @@ final class ReplicatedWalCost {
                 0,
                 "disk write on two voters",
                 prices.regional().writes(extraUploads),
-                REMOTE_COPIES * prices.betweenZonesGb());
+                REMOTE_COPIES * prices.betweenZonesGb(),
+                prices.regional().writes(extraUploads));
     }
 
     /** Controllers register no rack, so the voters are assumed to be in three zones if the brokers are in more than one. */

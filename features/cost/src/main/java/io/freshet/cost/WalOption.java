@@ -16,9 +16,17 @@ import java.util.TreeSet;
  * @param write what the record then waits for
  * @param floor a month, for the requests while slots are not full
  * @param perGb for the transfer of a produced GB to the WAL's stores
+ * @param ceiling what the floor can rise to while clients wait beside other traffic; 0 from older brokers
  */
 public record WalOption(
-        String lane, String setting, boolean isCurrent, double lingerMs, String write, double floor, double perGb) {
+        String lane,
+        String setting,
+        boolean isCurrent,
+        double lingerMs,
+        String write,
+        double floor,
+        double perGb,
+        double ceiling) {
     private static final List<Integer> S3_AGES_MS = List.of(25, 50, 100, 250, 500);
 
     /** The S3 WAL from slow to fast, including its configured latency, and then the other WALs. */
@@ -37,7 +45,8 @@ public record WalOption(
                 500 / express.slotsPerSecond(),
                 "express PUT",
                 express.floor(),
-                express.perGb()));
+                express.perGb(),
+                express.ceiling()));
         options.add(replicated);
         options.add(new WalOption(
                 WalKeys.BLOCK,
@@ -45,6 +54,7 @@ public record WalOption(
                 defaultLane.equals(WalKeys.BLOCK),
                 0,
                 "disk write",
+                0,
                 0,
                 0));
         return List.copyOf(options);
@@ -62,6 +72,7 @@ public record WalOption(
                 500 / slotsPerSecond,
                 s3.isSingleZone() ? "express PUT" : "PUT",
                 store.writes(slotsPerSecond * Costs.MONTH_MS / 1000),
-                store.averageWrittenGb());
+                store.averageWrittenGb(),
+                store.writes(batching.maxPutsPerSecond(slotsPerSecond) * Costs.MONTH_MS / 1000));
     }
 }

@@ -59,4 +59,15 @@ class WalOptionTest {
                 .map(WalOption::lane)
                 .containsExactly("express");
     }
+
+    @Test
+    void waitingClientsRaiseTheCostUnlessTheBudgetIsStrict() {
+        assertThat(options(Batching.DEFAULT))
+                .map(option -> Math.round(option.ceiling()))
+                .containsExactly(158L, 315L, 788L, 1314L, 1314L, 893L, 1L, 0L);
+        assertThat(options(new Batching(8 << 20, 5, 250, 100, 4, 8, true)))
+                .filteredOn(WalOption::isCurrent)
+                .map(option -> Math.round(option.ceiling()))
+                .containsExactly(53L);
+    }
 }

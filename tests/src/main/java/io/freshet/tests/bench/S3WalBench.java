@@ -30,7 +30,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +57,8 @@ public final class S3WalBench {
     /**
      * @param home the distribution
      * @param work an empty data directory
-     * @param stores of direct and latency
-     * @param loads of idle, trickle, outage, defaults, commits, transactions, and numbers of MiB/s
+     * @param stores of direct, latency, s3 and express
+     * @param loads as listed in {@code tests/bench/README.md}
      * @param seconds length of each timed load
      * @param idleSeconds length of the idle measurement
      * @param lingerMs of the producers
@@ -107,29 +106,44 @@ public final class S3WalBench {
     private void run(String kind) throws Exception {
         Path directory = options.work().resolve(kind);
         Files.createDirectories(directory);
+        if (kind.equals("s3") || kind.equals("express")) {
+            try (HeadlineStores stores = HeadlineStores.start()) {
+                List<String> command =
+                        new ArrayList<>(List.of("--bucket", stores.main().uri()));
+                stores.settings(HeadlineTable.Column.valueOf(kind.toUpperCase(Locale.ROOT)))
+                        .forEach((key, value) -> command.add("--override=" + key + "=" + value));
+                run(kind, kind.equals("s3") ? stores.main() : stores.express().get(0), directory, command);
+            }
+            return;
+        }
         try (Store store = Store.forkForBenchmark(directory.resolve("s3"))
-                        .latency(kind.equals("direct") ? StoreLatency.none() : StoreLatency.likeS3(7));
-                ServerProcess server = startServer(store, directory)) {
+                .latency(kind.equals("direct") ? StoreLatency.none() : StoreLatency.likeS3(7))) {
+            run(kind, store, directory, List.of("--wal", "s3", "--bucket", store.uri()));
+        }
+    }
+
+    private void run(String kind, Store store, Path directory, List<String> command) throws Exception {
+        try (ServerProcess server = startServer(command, directory)) {
             Workloads on = new Workloads(server);
             on.createTopic("warm-up", PARTITIONS, Map.of());
             on.produceAtRate("warm-up", 8 * 1024, Duration.ofSeconds(10), PRODUCERS, options.producer());
             on.deleteTopic("warm-up");
             for (String load : options.loads()) {
-                switch (load) {
+                switch (name(load)) {
                     case "idle" -> idle(kind, store);
                     case "outage" -> outage(kind, store, on);
-                    case "defaults" -> defaults(kind, store, on);
-                    case "transactions" -> transactions(kind, store, server.bootstrap(), on);
-                    case "commits" -> commits(kind, store, server.bootstrap(), on);
+                    case "defaults" -> defaults(kind, store, on, load, partitions(load, 8));
+                    case "commits", "sync", "transactions", "keyed" ->
+                        clients(kind, store, server.bootstrap(), on, load);
                     default -> rate(kind, store, server.bootstrap(), on, load);
                 }
             }
         }
     }
 
-    private ServerProcess startServer(Store store, Path directory) throws IOException, InterruptedException {
+    private ServerProcess startServer(List<String> arguments, Path directory) throws IOException, InterruptedException {
         int port = Ports.free();
-        List<String> command = new ArrayList<>(List.of("--wal", "s3", "--bucket", store.uri()));
+        List<String> command = new ArrayList<>(arguments);
 
         options.overrides().forEach(each -> command.add("--override=" + each));
         return FreshetProcess.forBenchmark(options.home(), directory, port, 0, Store.CREDENTIALS, command);
@@ -176,48 +190,43 @@ public final class S3WalBench {
     }
 
     /** One unthrottled producer with Kafka's defaults. Its in-flight data limits the size of a slot. */
-    private void defaults(String kind, Store store, Workloads on) throws Exception {
-        on.createTopic("defaults", 8, Map.of());
+    private void defaults(String kind, Store store, Workloads on, String load, int partitions) throws Exception {
+        on.createTopic(load, partitions, Map.of());
         store.resetRequests();
-        Map<String, Double> done = on.produceAtFullSpeed(
-                "defaults", Duration.ofSeconds(options.seconds()), Map.of("buffer.memory", "4194304"));
+        Map<String, Double> done = on.produceAtFullSpeed(load, Duration.ofSeconds(options.seconds()), Map.of());
         Requests requests = store.requests();
         Line put = requests.line("wal", PUT);
         print(kind, "defaults", requests.text());
         table.add(String.format(
                 Locale.ROOT,
-                "%-8s defaults %5.1f MB/s; %.0f wal PUTs for each GiB, of %.2f MiB; PUT p50 %.0f ms; load %s",
+                "%-8s %s: %.1f MiB/s; %.0f wal PUTs for each GiB, of %.2f MiB; PUT p50 %.0f ms; load %s",
                 kind,
-                done.getOrDefault("MB/s", Double.NaN) * MIB / 1e6,
+                load,
+                done.getOrDefault("MB/s", Double.NaN),
                 put.requests() / (put.bytes() / GIB),
                 put.bytes() / MIB / put.requests(),
                 put.p50Ms(),
                 hostLoad()));
     }
 
-    /** A consumer that commits its offsets again and again. */
-    private void commits(String kind, Store store, String bootstrap, Workloads on) throws Exception {
-        on.createTopic("commits", 1, Map.of());
-        store.resetRequests();
-        Histogram took = CommitLoad.run(bootstrap, "commits", Duration.ofSeconds(options.seconds()));
-        Line put = store.requests().line("wal", PUT);
-        table.add(String.format(
-                Locale.ROOT,
-                "%-8s commits  p50 %.0f ms, p99 %.0f ms; %.2f wal PUTs for each; load %s",
-                kind,
-                took.getValueAtPercentile(50) / 1000.0,
-                took.getValueAtPercentile(99) / 1000.0,
-                put.requests() / (double) took.getTotalCount(),
-                hostLoad()));
+    private void clients(String kind, Store store, String bootstrap, Workloads on, String load) throws Exception {
+        on.createTopic(load, partitions(load, 1), Map.of());
+        ClientLoads loads = new ClientLoads(bootstrap, store, load, Duration.ofSeconds(options.seconds()));
+        String result = switch (name(load)) {
+            case "commits" -> loads.commits();
+            case "sync" -> loads.synchronous();
+            case "keyed" -> loads.keyed();
+            default -> loads.transactions(partitions(load, 1));
+        };
+        table.add(String.format(Locale.ROOT, "%-8s %s: %s; load %s", kind, load, result, hostLoad()));
     }
 
-    /** A producer that commits transactions of ten records again and again. */
-    private void transactions(String kind, Store store, String bootstrap, Workloads on) throws Exception {
-        on.createTopic("transactions", 1, Map.of());
-        store.resetRequests();
-        Map<String, Double> took =
-                TransactionLoad.run(bootstrap, "transactions", 10, Duration.ofSeconds(options.seconds()));
-        table.add(String.format(Locale.ROOT, "%-8s transactions %s; load %s", kind, took, hostLoad()));
+    private static String name(String load) {
+        return load.split("-", 2)[0];
+    }
+
+    private static int partitions(String load, int otherwise) {
+        return load.contains("-") ? Integer.parseInt(load.split("-", 2)[1]) : otherwise;
     }
 
     /** Objects of data are counted for the bytes that they took, since they follow the load at a distance. */

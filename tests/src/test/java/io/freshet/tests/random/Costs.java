@@ -104,11 +104,18 @@ final class Costs {
                         + 2L * servers.moves());
         // The ceiling for clients that wait, and a tenth for hedging.
         long walPuts = (servers.wal().equals("express") ? 110 : 27) * elapsedMs / 1000 + 8;
+        // Waiting clients that are alone exceed it if the store is fast enough.
+        long exempt =
+                servers.hasLatency() || servers.isReplicated() || servers.wal().equals("block")
+                        ? 0
+                        : metric.applyAsLong("wal_(s3|express)_expedited_total");
         // The replicated WAL writes only its placement, when it withdraws or admits a store.
         report.atMost(
                 "PUTs of the WAL",
                 walStore.requests().count("wal", Kind.PUT),
-                servers.isReplicated() ? servers.brokers() + 2 * outages : servers.brokers() * walPuts + fullUploads);
+                servers.isReplicated()
+                        ? servers.brokers() + 2 * outages
+                        : servers.brokers() * walPuts + exempt + fullUploads);
 
         long uploaded = metric.applyAsLong("storage_upload_bytes_total");
         long merged = metric.applyAsLong("compaction_bytes_written_total");

@@ -79,7 +79,7 @@ final class ExpeditedSlots {
         blockedInFlight = 0;
         readyAtNs = nowNs;
         signaledAtNs = nowNs;
-        if (openBytes > slotBytes / 8) {
+        if (openBytes > slotBytes / 64) {
             sharedAtNs = nowNs;
         }
     }

@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.wal.ProducerWindow;
+import io.freshet.wal.Urgency;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -327,5 +329,65 @@ class S3WalWritersTest {
         Client client = new Client(1).synchronous(2);
         measure(20);
         assertThat(client.acknowledged / 20).isGreaterThanOrEqualTo(15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 5, 800, true",
+        "20, 5, 100, false",
+        "20, 1, 100, false",
+        "20, 5, 2, true",
+        "20, 5, 3, true",
+        "20, 5, 3, false",
+        "5, 1000, 100, true"
+    })
+    void producersThatKeepUpStayNearTheBudget(int count, int maxRequests, int perSecond, boolean isRegular) {
+        steadyClients(count, maxRequests, perSecond, isRegular);
+        measure(10);
+        Pace pace = measure(15);
+        assertThat(pace.putsPerSecond).as(text(pace)).isLessThan(5);
+    }
+
+    @Test
+    void theCostFallsAgainWhenTheProducerThatWaitsHasLeft() {
+        Client client = new Client(1).synchronous(2);
+        measure(3);
+        steadyClients(10, 1, 50, true);
+        steadyClients(10, 5, 10, true);
+        measure(15);
+        client.onResponse = () -> {};
+        measure(3);
+        assertThat(measure(15).putsPerSecond).isLessThan(4.8);
+    }
+
+    @Test
+    void aGreedyClientNeitherExceedsTheCeilingNorStarvesAnother() {
+        cluster.bucket.network = (op, key) -> Fate.after(3, 0);
+        Client client = new Client(1).synchronous(2);
+        cluster.runtime.scheduleRepeatedly(2, () -> {
+            append(new byte[1], () -> {});
+            owner.wal().expedite(Urgency.BLOCKED);
+        });
+        measure(2);
+        client.acknowledged = 0;
+        assertThat(measure(10).putsPerSecond).isBetween(22.0, 24.2);
+        assertThat(client.acknowledged / 10).isGreaterThanOrEqualTo(22);
+    }
+
+    @Test
+    void theCeilingDoesNotDelayAProducerThatIsAlone() {
+        cluster.bucket.network = (op, key) -> Fate.after(3, 0);
+        Client client = new Client(1).synchronous(5);
+        measure(10);
+        assertThat(client.acknowledged / 10).isGreaterThan(100);
+    }
+
+    @Test
+    void manyExpeditedSlotsAreUploadedSoonToKeepATakeoverShort() {
+        new Client(1).synchronous(2);
+        cluster.runtime.advance(5_000);
+        assertThat(owner.wal().maxUploadAgeMs()).isEqualTo(Long.MAX_VALUE);
+        cluster.runtime.advance(10_000);
+        assertThat(owner.wal().maxUploadAgeMs()).isEqualTo(1_000);
     }
 }

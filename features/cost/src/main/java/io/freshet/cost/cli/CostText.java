@@ -91,17 +91,24 @@ final class CostText {
 
     private static void addWalOptions(List<String> lines, List<WalOption> options) {
         TextTable table = new TextTable(
-                left("WAL"), left("setting"), left("average latency"), right("floor a month"), right("per GiB"));
+                left("WAL"),
+                left("setting"),
+                left("average latency"),
+                right("floor a month"),
+                right("ceiling"),
+                right("per GiB"));
         options.forEach(option -> table.row(
                 option.lane(),
                 option.setting() + (option.isCurrent() ? " (current)" : ""),
                 String.format(Locale.ROOT, "%.0f ms + %s", option.lingerMs(), option.write()),
                 money(option.floor()),
+                option.ceiling() < option.floor() ? "-" : money(option.ceiling()),
                 String.format(Locale.ROOT, "%.4f", option.perGb())));
         lines.add("");
         lines.add(
                 "Produce latency and its price for each broker with a steady load, in three zones and without disks:");
         table.takeLines().forEach(line -> lines.add("  " + line));
+        lines.add("  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.");
     }
 
     private static void addExpress(List<String> lines, ExpressEstimate express) {

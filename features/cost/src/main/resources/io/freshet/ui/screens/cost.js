@@ -113,12 +113,14 @@ function WalStores({ stores, amount }) {
 
 function WalOptions({ options, amount, currency }) {
   return html`<h2>Produce latency and its price</h2>
-    <p class="quiet">For each broker with a steady load, calculated from prices and settings. The prices assume three zones, and do not include disks.</p>
+    <p class="quiet">For each broker with a steady load, calculated from prices and settings. The prices assume three zones, and do not include disks.
+      Clients that wait for commits or records beside other traffic raise the minimum up to the ceiling.</p>
     <${Rows} label="Produce latency and its price" rows=${options} columns=${[
       { name: "WAL", cell: (row) => row.lane },
       { name: "Setting", cell: (row) => `${row.setting}${row.isCurrent ? " (current)" : ""}` },
       { name: "Average latency", cell: (row) => `${Math.round(row.lingerMs)} ms + ${row.write}` },
       { name: "Monthly minimum", isNumber: true, cell: (row) => amount(row.floor) },
+      { name: "Monthly ceiling", isNumber: true, cell: (row) => amount(row.ceiling) },
       { name: "Per GiB", isNumber: true, cell: (row) => price(currency, row.perGb) },
     ]} />`;
 }

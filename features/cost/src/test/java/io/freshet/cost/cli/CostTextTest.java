@@ -68,7 +68,7 @@ class CostTextTest {
     void walStoresAndTheExpressEstimateFollowTheTopics() {
         WalStoreCost stores =
                 new WalStoreCost("express", new StoreRequests(540_000, 10_800, 0, 3L << 30, 1 << 20), 452.5);
-        ExpressEstimate express = new ExpressEstimate(50, 448.03, 2.35, 0.0096, 0.04, 5.74, true);
+        ExpressEstimate express = new ExpressEstimate(50, 448.03, 2.35, 0.0096, 0.04, 5.74, true, 893.48);
         CostReport report = new CostReport(
                 "USD",
                 "a test",
@@ -85,7 +85,7 @@ class CostTextTest {
                 null,
                 List.of(stores),
                 express,
-                List.of(new WalOption("s3", "wal.s3.batch.age.max.ms=50", true, 25, "PUT", 262.8, 0)),
+                List.of(new WalOption("s3", "wal.s3.batch.age.max.ms=50", true, 25, "PUT", 262.8, 0, 1314)),
                 null);
 
         assertThat(CostText.lines(report, 1))
@@ -94,8 +94,9 @@ class CostTextTest {
                         "express                       452.50  540,000  10,800  3.0 GiB  1.0 MiB",
                         "",
                         "Produce latency and its price for each broker with a steady load, in three zones and without disks:",
-                        "  WAL  setting                               average latency  floor a month  per GiB",
-                        "  s3   wal.s3.batch.age.max.ms=50 (current)  25 ms + PUT             262.80   0.0000",
+                        "  WAL  setting                               average latency  floor a month   ceiling  per GiB",
+                        "  s3   wal.s3.batch.age.max.ms=50 (current)  25 ms + PUT             262.80  1,314.00   0.0000",
+                        "  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.",
                         "",
                         "For each broker with a steady load on the express WAL, calculated from prices and settings:",
                         "  The floor is 448.03 per month at 50 slots per second, including 2.35 for more frequent uploads",

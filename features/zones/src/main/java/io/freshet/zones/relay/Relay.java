@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The relay's end: collects messages, writes them as objects or sends them over the network, and returns the owners' results. Messages
- * for one owner are handled in the order of {@link #send}, and at most once. Thread-safe; its state is confined to a {@link Serial}.
+ * of one connection for one owner are handled in the order of {@link #send}, and at most once. Thread-safe; its state is confined to a {@link Serial}.
  */
 public final class Relay {
     /** A GET costs about as much as this many bytes between zones. */
@@ -82,17 +82,20 @@ public final class Relay {
             RelayConnection connection, int ownerId, RelayMessage message, CompletableFuture<Void> allEnded) {
         OutgoingMessage next = new OutgoingMessage(connection, ownerId, message, new CompletableFuture<>());
         message.retain();
+        boolean isAwaited =
+                connection.sent(parts.clock().nanoTime(), message, policy.get().lingerMs());
         AtomicLong ofOwner = heldFor(ownerId);
         long ownerBytes = ofOwner.getAndAdd(message.heldBytes());
         long allBytes = heldBytes.getAndAdd(message.heldBytes());
         boolean isFull = ownerBytes > parts.maxBytes() || (ownerBytes > 0 && allBytes > 4 * parts.maxBytes());
         CompletableFuture<ByteBuffer> result = next.result().whenComplete((bytes, error) -> {
+            connection.finished(parts.clock().nanoTime(), message);
             message.release();
             ofOwner.addAndGet(-message.heldBytes());
             allEnded.thenRun(() -> heldBytes.addAndGet(-message.heldBytes()));
             serial.execute(this::finished);
         });
-        serial.execute(() -> add(next, isFull));
+        serial.execute(() -> add(next, isFull, isAwaited));
         return result;
     }
 
@@ -125,7 +128,7 @@ public final class Relay {
         return heldByOwner.computeIfAbsent(ownerId, id -> new AtomicLong());
     }
 
-    private void add(OutgoingMessage next, boolean isFull) {
+    private void add(OutgoingMessage next, boolean isFull, boolean isAwaited) {
         unfinished++;
         if (isStopping) {
             next.fail(ErrorKind.UNAVAILABLE, "this broker is shutting down");
@@ -134,6 +137,12 @@ public final class Relay {
             failed(RelayObserver.Failure.FULL, next.ownerId(), reason);
             // Earlier messages that are still being collected fail too, which keeps the order.
             next.fail(ErrorKind.UNAVAILABLE, reason);
+        } else if (isAwaited
+                && !policy.get().isStrict()
+                && next.sizeBytes() < MIN_RANGE_BYTES
+                && !next.connection().isBroken()) {
+            // The network costs less for it than an earlier object would.
+            sessionWith(next.ownerId()).add(new Delivery(List.of(next)));
         } else {
             open.add(next);
             pacer.added(parts.clock().nanoTime(), Integer.BYTES + next.sizeBytes());

@@ -10,10 +10,11 @@ import java.util.List;
  *
  * @param recordBytes how many of the bytes are records
  * @param heldBytes the memory that references to the parts keep alive
+ * @param recordCount according to the batch headers, which are not validated yet
  */
-public record RelayMessage(List<SharedBytes> parts, int recordBytes, int heldBytes) {
+public record RelayMessage(List<SharedBytes> parts, int recordBytes, int heldBytes, long recordCount) {
     public static RelayMessage of(ByteBuffer bytes) {
-        return new RelayMessage(List.of(SharedBytes.unpooled(bytes)), bytes.remaining(), bytes.remaining());
+        return new RelayMessage(List.of(SharedBytes.unpooled(bytes)), bytes.remaining(), bytes.remaining(), 1);
     }
 
     void retain() {

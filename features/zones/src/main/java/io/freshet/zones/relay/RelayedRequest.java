@@ -26,6 +26,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -86,11 +87,19 @@ final class RelayedRequest implements KafkaRequest {
             }
         }
         int recordBytes = parts.stream().mapToInt(SharedBytes::sizeBytes).sum();
+        long recordCount =
+                parts.stream().mapToLong(part -> recordCount(part.view())).sum();
         BackingMemory frame = parts.isEmpty() ? null : parts.get(0).backing();
         ByteBuffer fields = new WireWriter().writeVarBytes(head.written()).written();
         parts.add(0, SharedBytes.unpooled(fields));
         int heldBytes = fields.capacity() + (frame == null ? recordBytes : frame.sizeBytes() / shares);
-        return new RelayMessage(parts, recordBytes, heldBytes);
+        return new RelayMessage(parts, recordBytes, heldBytes, recordCount);
+    }
+
+    private static int recordCount(ByteBuffer batch) {
+        return batch.remaining() < DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+                ? 0
+                : batch.getInt(batch.position() + DefaultRecordBatch.RECORDS_COUNT_OFFSET);
     }
 
     private static void encode(WireWriter head, @Nullable BaseRecords records) {

@@ -258,6 +258,7 @@ class ProduceRelayTest implements ProduceSplit.Topics, Permissions {
 
         assertThat(ownersLog.waiting()).isOne();
         assertThat(results(request)).containsExactly("0 REQUEST_TIMED_OUT -1");
+        appendAtOwner(1);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Latency and cost with S3's latencies and list prices, on virtual time. */
@@ -21,6 +22,7 @@ class RelayPaceTest {
     private final RelayConnection connection = new RelayConnection();
     private final RelayMessage batch = RelayMessage.of(ByteBuffer.allocate(BATCH_BYTES));
     private final List<Long> latenciesMs = new ArrayList<>();
+    private boolean isStopped;
 
     RelayPaceTest() {
         world.store.putMs = size -> (int) (25 + 6 * size / MIB + 15 * world.random.nextExponential());
@@ -34,6 +36,12 @@ class RelayPaceTest {
     private CompletableFuture<Void> send(int ownerId) {
         long sentMs = world.wallMs();
         return world.relay.send(connection, ownerId, batch).thenRun(() -> latenciesMs.add(world.wallMs() - sentMs));
+    }
+
+    @AfterEach
+    void drain() {
+        isStopped = true;
+        world.advance(2_000);
     }
 
     private double meanLatencyMs() {
@@ -79,12 +87,34 @@ class RelayPaceTest {
     }
 
     private void sendInALoop() {
-        send(1).thenRun(() -> world.schedule(1, this::sendInALoop));
+        if (!isStopped) {
+            send(1).thenRun(() -> world.schedule(1, this::sendInALoop));
+        }
     }
 
     @Test
     void aFullObjectDoesNotLinger() {
         IntStream.range(0, RelayPacer.FULL_OBJECT_BYTES / BATCH_BYTES).forEach(i -> send(1));
         assertThat(world.store.puts).isOne();
+    }
+
+    @Test
+    void aProducerThatWaitsForEachRecordDoesNotLingerBesideOtherTraffic() {
+        world.policy = new RelayPolicy(false, 140);
+        world.startOwner(1, message -> {
+            CompletableFuture<ByteBuffer> durable = new CompletableFuture<>();
+            world.schedule(40, () -> durable.complete(ByteBuffer.allocate(12)));
+            return durable;
+        });
+        RelayConnection other = new RelayConnection();
+        for (int ms = 0; ms < (2 + SECONDS) * 1_000; ms++) {
+            if (ms == 2_000) {
+                sendInALoop();
+            }
+            world.relay.send(other, 1, batch);
+            world.advance(1);
+        }
+        assertThat(meanLatencyMs()).isLessThan(90);
+        assertThat(world.store.puts).isLessThanOrEqualTo((2 + SECONDS) * 1_000 / 140);
     }
 }
