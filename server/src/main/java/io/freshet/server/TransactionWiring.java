@@ -21,6 +21,7 @@ import io.freshet.metadata.ProducerIdSpaces;
 import io.freshet.metadata.log.PeerRequests;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Supplier;
 import org.apache.kafka.raft.KRaftConfigs;
 
 /** Makes the coordinator of transactions, and connects it with the groups' and with other brokers. */
@@ -34,6 +35,9 @@ final class TransactionWiring {
     private final String listener;
     private final long sessionTimeoutMs;
     private final PeerRequests peers;
+    /** An addition of partitions can wait for markers. If markers queued behind additions, two brokers could wait for each other. */
+    private final PeerRequests markerPeers;
+
     private final TransactionCoordination coordination;
 
     TransactionWiring(
@@ -46,13 +50,13 @@ final class TransactionWiring {
                 () -> ProducerIdSpaces.currentStart(parts.metadata().image()));
         PeerListener reached = config.brokerPeers();
         this.listener = reached.name();
-        this.peers = opened.add(
-                "inter-broker client",
-                PeerRequests.open(
-                        PeerConnections.to(reached, runtime.security()),
-                        "broker-" + config.nodeId(),
-                        REQUESTS_IN_FLIGHT,
-                        runtime.clock()));
+        Supplier<PeerRequests> client = () -> PeerRequests.open(
+                PeerConnections.to(reached, runtime.security()),
+                "broker-" + config.nodeId(),
+                REQUESTS_IN_FLIGHT,
+                runtime.clock());
+        this.peers = opened.add("inter-broker client", client.get());
+        this.markerPeers = opened.add("transaction marker client", client.get());
         this.coordination = opened.add("transactions", new TransactionCoordination(parts, producerIds));
     }
 
@@ -63,8 +67,8 @@ final class TransactionWiring {
 
     TransactionParts start(Partitions partitions, GroupCoordination groups, OpenedParts opened) {
         MarkerWriter writer = new MarkerWriter(parts.partitions(), groups.coordinator(), parts.time());
-        coordination.start(
-                new MarkerDelivery(parts.nodeId(), listener, parts.metadata(), writer, peers::send, parts.scheduler()));
+        coordination.start(new MarkerDelivery(
+                parts.nodeId(), listener, parts.metadata(), writer, markerPeers::send, parts.scheduler()));
         StatusQueries queries =
                 new StatusQueries(parts.nodeId(), listener, parts.metadata(), coordination, peers::send);
         opened.add(

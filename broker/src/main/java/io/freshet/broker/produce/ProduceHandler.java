@@ -73,7 +73,8 @@ public final class ProduceHandler implements RequestHandler {
         this.clock = clock;
         this.append = new AppendStage(partitions, permissions, clock, new ShortWaits(scheduler), meters);
         this.hold = new HoldStage(partitions, scheduler, append);
-        TransactionChecks checks = new TransactionChecks(partitions, verifier, verifiesAdded, permissions);
+        TransactionChecks checks =
+                new TransactionChecks(partitions, new SharedVerifications(verifier), verifiesAdded, permissions);
         this.verification = new VerifiedOrder<>(KafkaRequest::connectionId, checks::begin, hold::handle);
         scheduler.scheduleRepeatedly(EXPIRY_PERIOD_MS, this::expire);
     }

@@ -3,7 +3,6 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.Permissions;
-import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.broker.partition.TransactionVerifier.Producer;
 import io.freshet.protocol.KafkaRequest;
 import java.util.HashMap;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param isEnabled whether partitions that clients added themselves are verified
  */
 record TransactionChecks(
-        AppendTargets partitions, TransactionVerifier verifier, BooleanSupplier isEnabled, Permissions permissions) {
+        AppendTargets partitions, SharedVerifications verifier, BooleanSupplier isEnabled, Permissions permissions) {
     /**
      * The coordinator is asked about one producer per request, so a batch of another one would start a transaction that no
      * coordinator ends. As in Kafka, the whole request is rejected.
@@ -105,33 +104,17 @@ record TransactionChecks(
         if (producer == null || (guards.isEmpty() && rejections.isEmpty())) {
             return Optional.empty();
         }
-        return Optional.of(query(producer, support, guards, rejections));
+        return Optional.of(verifier.verify(request.connectionId(), producer, guards, support)
+                .thenApply(errors -> {
+                    errors.forEach(
+                            (partition, error) -> rejections.put(partition, rejection(partition, error, support)));
+                    return new VerificationResult(guards, rejections);
+                }));
     }
 
     private static @Nullable RecordBatch firstTransactional(ProducePart part) {
         RecordBatch first = part.firstBatch();
         return first != null && first.isTransactional() && first.hasProducerId() ? first : null;
-    }
-
-    private CompletableFuture<VerificationResult> query(
-            Producer producer,
-            TransactionSupportedOperation support,
-            Map<TopicPartition, VerificationGuard> guards,
-            Map<TopicPartition, ApiException> rejections) {
-        if (guards.isEmpty()) {
-            return CompletableFuture.completedFuture(new VerificationResult(guards, rejections));
-        }
-        return verifier.verify(producer, guards.keySet(), support).handle((errors, failure) -> {
-            for (TopicPartition partition : guards.keySet()) {
-                Errors error = failure == null
-                        ? errors.getOrDefault(partition, Errors.NONE)
-                        : Errors.COORDINATOR_NOT_AVAILABLE;
-                if (error != Errors.NONE) {
-                    rejections.put(partition, rejection(partition, error, support));
-                }
-            }
-            return new VerificationResult(guards, rejections);
-        });
     }
 
     /** Producers of all versions retry after a not-enough-replicas error without refreshing metadata first. */

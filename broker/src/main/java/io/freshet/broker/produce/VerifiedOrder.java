@@ -12,19 +12,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the requests of a connection in order while one of them waits for the coordinator of its transaction: those behind it
- * wait too, and are verified and served one after the other when it is done. Other connections go on. Safe for use by many
- * threads: a connection's first request is served by its caller, those that waited by the thread that completed the
- * verification, one at a time.
+ * Keeps the requests of a connection in order while they wait for the coordinators of their transactions. Each verification begins when
+ * its request arrives, so the additions of partitions share WAL writes. Other connections are not delayed. Thread-safe: a connection's
+ * requests are served one at a time, by the caller or by a thread that completed a verification.
  *
  * @param <T> a request
  */
 final class VerifiedOrder<T> {
+    private static final CompletableFuture<VerificationResult> NOT_NEEDED =
+            CompletableFuture.completedFuture(VerificationResult.NOT_NEEDED);
+
     private final Function<T, String> connection;
     private final Function<T, Optional<CompletableFuture<VerificationResult>>> verify;
     private final BiConsumer<T, VerificationResult> serve;
     /** Requests behind one that waits, by connection; guarded by this object's lock, as are the queues. */
-    private final Map<String, Deque<T>> waiting = new HashMap<>();
+    private final Map<String, Deque<Waiting<T>>> waiting = new HashMap<>();
+
+    private record Waiting<T>(T request, CompletableFuture<VerificationResult> verification) {}
 
     /**
      * @param verify begins what a request has to wait for; empty if it has to wait for nothing
@@ -42,49 +46,42 @@ final class VerifiedOrder<T> {
     /** Serves the request, now or when its turn has come. Called in order for one connection. */
     void handle(T request) {
         String from = connection.apply(request);
+        CompletableFuture<VerificationResult> verification =
+                verify.apply(request).orElse(NOT_NEEDED);
+        boolean isVerified = verification.isDone();
         synchronized (this) {
-            Deque<T> before = waiting.get(from);
+            Deque<Waiting<T>> before = waiting.get(from);
             if (before != null) {
-                before.add(request);
+                before.add(new Waiting<>(request, verification));
                 return;
             }
+            if (!isVerified) {
+                waiting.put(from, new ArrayDeque<>());
+            }
         }
-        Optional<CompletableFuture<VerificationResult>> verification = verify.apply(request);
-        if (verification.isEmpty()) {
-            serve.accept(request, VerificationResult.NOT_NEEDED);
-            return;
+        if (isVerified) {
+            serve.accept(request, verification.getNow(VerificationResult.NOT_NEEDED));
+        } else {
+            serveFrom(from, new Waiting<>(request, verification));
         }
-        synchronized (this) {
-            waiting.put(from, new ArrayDeque<>());
-        }
-        serveWhenVerified(from, request, verification.get());
     }
 
-    private void serveWhenVerified(String from, T request, CompletableFuture<VerificationResult> verification) {
-        verification.thenAccept(verified -> {
-            serve.accept(request, verified);
-            serveRest(from);
-        });
-    }
-
-    private void serveRest(String from) {
-        for (T next = next(from); next != null; next = next(from)) {
-            Optional<CompletableFuture<VerificationResult>> verification = verify.apply(next);
-            // A callback on a completed verification would recurse once for each queued request.
-            if (verification.isPresent() && !verification.get().isDone()) {
-                serveWhenVerified(from, next, verification.get());
+    /** A loop, because callbacks on completed verifications would recurse once for each queued request. */
+    private void serveFrom(String from, Waiting<T> first) {
+        for (Waiting<T> next = first; next != null; next = next(from)) {
+            Waiting<T> head = next;
+            if (!head.verification.isDone()) {
+                head.verification.thenRun(() -> serveFrom(from, head));
                 return;
             }
-            VerificationResult none = VerificationResult.NOT_NEEDED;
-            serve.accept(
-                    next, verification.isEmpty() ? none : verification.get().getNow(none));
+            serve.accept(head.request, head.verification.getNow(VerificationResult.NOT_NEEDED));
         }
     }
 
     /** The next one in the connection's queue; without one the connection's requests are served at once again. */
-    private synchronized @Nullable T next(String from) {
-        Deque<T> queue = waiting.get(from);
-        T next = queue == null ? null : queue.poll();
+    private synchronized @Nullable Waiting<T> next(String from) {
+        Deque<Waiting<T>> queue = waiting.get(from);
+        Waiting<T> next = queue == null ? null : queue.poll();
         if (next == null) {
             waiting.remove(from);
         }

@@ -57,8 +57,7 @@ public final class TransactionCoordination implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordination.class);
     private static final String NAME = "transaction-coordinator";
 
-    /** How long the next transaction of an id waits for the end of the one before; later its producer has to ask again. */
-    private static final long LONGEST_WAIT_MS = 1_000;
+    private static final long COMPLETION_RETRY_MS = 1_000;
 
     private static final String TIMED_OUT = "it timed out";
     private static final String IN_DOUBT =
@@ -72,9 +71,8 @@ public final class TransactionCoordination implements AutoCloseable {
     private final CoordinatorRuntime<TransactionShard, TransactionChange> runtime;
     /** The current term of each partition that is coordinated here. */
     private final Map<Integer, TransactionTerm> terms = new ConcurrentHashMap<>();
-    /** The last marker delivery that was queued for each id; completes when it has ended. */
-    private final Map<String, CompletableFuture<Void>> ending = new ConcurrentHashMap<>();
 
+    private final EndingTransactions ending;
     private final List<Cancellable> repeated = new ArrayList<>();
     private volatile @Nullable MarkerDelivery markers;
     private volatile boolean closed;
@@ -91,6 +89,7 @@ public final class TransactionCoordination implements AutoCloseable {
         this.settings = new TransactionSettings(parts.config());
         this.producerIds = producerIds;
         this.threads = threads;
+        this.ending = new EndingTransactions(parts.scheduler());
         this.runtime = runtime();
     }
 
@@ -210,7 +209,7 @@ public final class TransactionCoordination implements AutoCloseable {
     /** Adds partitions to the producer's transaction; waits a moment if the one before is still ending. */
     public CompletableFuture<Void> addPartitions(
             String id, ProducerIdAndEpoch producer, Set<TopicPartition> partitions, TransactionVersion clientVersion) {
-        return whenFree(
+        return ending.whenFree(
                 id,
                 () -> write(
                                 "add-partitions",
@@ -218,26 +217,6 @@ public final class TransactionCoordination implements AutoCloseable {
                                 shard -> shard.addPartitions(
                                         id, producer.producerId, producer.epoch, partitions, clientVersion))
                         .thenApply(state -> null));
-    }
-
-    private interface Attempt {
-        CompletableFuture<Void> make();
-    }
-
-    private CompletableFuture<Void> whenFree(String id, Attempt attempt) {
-        return attempt.make().exceptionallyCompose(error -> {
-            CompletableFuture<Void> end = ending.get(id);
-            if (!(FreshetException.unwrap(error) instanceof ConcurrentTransactionsException) || end == null) {
-                return CompletableFuture.failedFuture(error);
-            }
-            CompletableFuture<Void> waited = new CompletableFuture<>();
-            Cancellable limit = parts.scheduler().schedule(LONGEST_WAIT_MS, () -> waited.completeExceptionally(error));
-            end.whenComplete((done, failure) -> waited.complete(null));
-            return waited.thenCompose(done -> {
-                limit.cancel();
-                return attempt.make();
-            });
-        });
     }
 
     /** Whether partitions belong to the producer's transaction, each with its error. */
@@ -296,26 +275,12 @@ public final class TransactionCoordination implements AutoCloseable {
                 && TransactionTerm.isLossBetween(log.epochAt(offset).orElse(log.leaderEpoch()), log.leaderEpoch());
     }
 
-    /**
-     * Delivers the outcome of the id's transaction, after the delivery that is in progress for it has ended, even if that belongs to an
-     * earlier term. A marker of an overlapping delivery could arrive after the completion and end the producer's next transaction.
-     */
     private void deliver(String id) {
-        CompletableFuture<Void> isFree = new CompletableFuture<>();
-        CompletableFuture<Void> previous = ending.put(id, isFree);
-        (previous == null ? CompletableFuture.<Void>completedFuture(null) : previous)
-                .thenCompose(free -> deliverCurrent(id))
-                .whenComplete((done, failure) -> {
-                    ending.remove(id, isFree);
-                    isFree.complete(null);
-                    if (failure != null) {
-                        LOG.error("Failed to complete the transaction of transactional id {}", id, failure);
-                    }
-                });
+        ending.enqueue(id, release -> deliverCurrent(id, release));
     }
 
     /** Reads the state after the term, so that an outcome is never delivered under a later term than the one that holds it. */
-    private CompletableFuture<@Nullable Void> deliverCurrent(String id) {
+    private CompletableFuture<@Nullable Void> deliverCurrent(String id, Runnable release) {
         int partition = partitionFor(id);
         TransactionTerm term = terms.get(partition);
         MarkerDelivery delivery = markers;
@@ -329,15 +294,23 @@ public final class TransactionCoordination implements AutoCloseable {
                 return CompletableFuture.completedFuture(null);
             }
             return delivery.deliver(id, ended, term.leaderEpoch(), mandate)
-                    .thenCompose(
-                            known -> known ? complete(id, ended, mandate) : CompletableFuture.completedFuture(null));
+                    .thenCompose(known ->
+                            known ? complete(id, ended, mandate, release) : CompletableFuture.completedFuture(null));
         });
     }
 
-    /** Tries again as long as it is this coordinator's task: until then the id cannot be used. */
+    /**
+     * Retries as long as it is this coordinator's task: until then the id cannot be used.
+     *
+     * @param release called inside the operation, so that the additions that it queues share the completion's batch. They follow the
+     *     completion in the log, so none is acknowledged before the completion is durable.
+     */
     private CompletableFuture<@Nullable Void> complete(
-            String id, TxnTransitMetadata ended, MarkerDelivery.Mandate mandate) {
-        return write("complete-transaction", id, shard -> shard.complete(id, ended))
+            String id, TxnTransitMetadata ended, MarkerDelivery.Mandate mandate, Runnable release) {
+        return this.<@Nullable Void>write("complete-transaction", id, shard -> {
+                    release.run();
+                    return shard.complete(id, ended);
+                })
                 .exceptionallyCompose(error -> {
                     if (!mandate.holds()) {
                         return CompletableFuture.completedFuture(null);
@@ -347,8 +320,8 @@ public final class TransactionCoordination implements AutoCloseable {
                             id,
                             error);
                     CompletableFuture<@Nullable Void> later = new CompletableFuture<>();
-                    parts.scheduler().schedule(LONGEST_WAIT_MS, () -> later.complete(null));
-                    return later.thenCompose(now -> complete(id, ended, mandate));
+                    parts.scheduler().schedule(COMPLETION_RETRY_MS, () -> later.complete(null));
+                    return later.thenCompose(now -> complete(id, ended, mandate, release));
                 });
     }
 
@@ -367,7 +340,7 @@ public final class TransactionCoordination implements AutoCloseable {
                     abort(id, state, TIMED_OUT);
                 } else if (shard.isInDoubt(id, state)) {
                     abort(id, state, IN_DOUBT);
-                } else if (TransactionShard.isEnding(state) && !ending.containsKey(id)) {
+                } else if (TransactionShard.isEnding(state) && !ending.contains(id)) {
                     deliver(id);
                 }
             });

@@ -238,10 +238,12 @@ class ProduceHandlerTest {
         FakeRequest first = transactional(0);
         FakeRequest second = transactional(1);
         verifications.get(0).complete(Map.of(new TopicPartition("t", 0), Errors.COORDINATOR_LOAD_IN_PROGRESS));
+        FakeRequest third = transactional(2);
         verifications.get(1).complete(Map.of(new TopicPartition("t", 0), Errors.NONE));
 
         assertThat(codes(first)).containsExactly(Errors.NOT_ENOUGH_REPLICAS);
-        assertThat(codes(second)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(codes(second)).as("shares the first verification").containsExactly(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(codes(third)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     /** A proxy rejects a client without a zone at first, and relays its later requests. */

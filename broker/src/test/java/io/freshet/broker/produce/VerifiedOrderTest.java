@@ -41,9 +41,7 @@ class VerifiedOrderTest {
         verifications.put("a3", new CompletableFuture<>());
         List.of("a1", "a2", "a3", "a4", "b1").forEach(order::handle);
         assertThat(served).containsExactly("b1");
-        assertThat(requested)
-                .as("what depends on the one before is not looked at yet")
-                .containsExactly("a1", "b1");
+        assertThat(requested).as("all verifications begin at once").containsExactly("a1", "a2", "a3", "a4", "b1");
 
         verifications.get("a1").complete(VerificationResult.NOT_NEEDED);
         assertThat(served).containsExactly("b1", "a1", "a2");
@@ -51,6 +49,17 @@ class VerifiedOrderTest {
         verifications.get("a3").complete(VerificationResult.NOT_NEEDED);
         order.handle("a5");
         assertThat(served).containsExactly("b1", "a1", "a2", "a3", "a4", "a5");
+    }
+
+    @Test
+    void aRequestThatIsVerifiedFirstDoesNotOvertake() {
+        verifications.put("a1", new CompletableFuture<>());
+        verifications.put("a2", new CompletableFuture<>());
+        List.of("a1", "a2").forEach(order::handle);
+        verifications.get("a2").complete(VerificationResult.NOT_NEEDED);
+        assertThat(served).isEmpty();
+        verifications.get("a1").complete(VerificationResult.NOT_NEEDED);
+        assertThat(served).containsExactly("a1", "a2");
     }
 
     @Test
