@@ -127,7 +127,7 @@ public final class FileDriver implements StoreDriver {
 
     private CompletableFuture<Void> discard(String key, String nonce, Throwable error) {
         return run("put", key, () -> {
-                    files.discard(nonce);
+                    files.discard(nonce, deletedFiles::free);
                     return (Void) null;
                 })
                 .handle((nothing, second) -> {

@@ -162,9 +162,12 @@ final class ObjectFiles {
         syncDirectories(List.of(parentOf(target)));
     }
 
-    /** Removes the temporary file of {@code nonce} if there is one. */
-    void discard(String nonce) throws IOException {
-        Files.deleteIfExists(temp.resolve(nonce));
+    /** Removes the temporary file of {@code nonce} if there is one; {@code setAside} is as for {@link #delete}. */
+    void discard(String nonce, Consumer<Path> setAside) throws IOException {
+        Path written = temp.resolve(nonce);
+        if (!moveAsideIfLarge(written, setAside)) {
+            Files.deleteIfExists(written);
+        }
     }
 
     /** Runs {@code move}, again if a delete took away an empty directory that it needs. */

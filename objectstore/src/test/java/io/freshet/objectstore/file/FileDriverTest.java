@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FileDriverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final CompletableFuture<Void> paused = new CompletableFuture<>();
     private volatile CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
 
     /** Only paced work reads this clock, and stays in it until the pause ends. */
@@ -30,6 +31,9 @@ class FileDriverTest {
 
         @Override
         public long nanoTime() {
+            if (!pause.isDone()) {
+                paused.complete(null);
+            }
             pause.join();
             return 0;
         }
@@ -57,5 +61,31 @@ class FileDriverTest {
             }
             assertThat(paced).succeedsWithin(TIMEOUT);
         }
+    }
+
+    @Test
+    void theSpaceOfAnAbandonedObjectIsFreedInPacedSteps(@TempDir Path root) {
+        Path temp = root.resolve(ObjectFiles.TEMP_DIRECTORY);
+        try (FileDriver driver = FileDriver.open(new FileSettings(root, 1, 1, 4, true, true), clock)) {
+            Queue<List<ByteBuffer>> chunks = new ArrayDeque<>(List.of(large(), large()));
+            CompletableFuture<Void> put = driver.putChunks(
+                    "compacted",
+                    () -> {
+                        if (!chunks.isEmpty()) {
+                            return CompletableFuture.completedFuture(chunks.remove());
+                        }
+                        pause = new CompletableFuture<>();
+                        return CompletableFuture.failedFuture(new IllegalStateException("An input was deleted"));
+                    },
+                    "a");
+            try {
+                assertThat(paused).succeedsWithin(TIMEOUT);
+                assertThat(temp).isNotEmptyDirectory();
+            } finally {
+                pause.complete(null);
+            }
+            assertThat(put).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("An input was deleted");
+        }
+        assertThat(temp).isEmptyDirectory();
     }
 }
