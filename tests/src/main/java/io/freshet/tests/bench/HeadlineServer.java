@@ -17,6 +17,15 @@ import java.util.concurrent.ExecutionException;
 
 /** The single broker of one column, with its clients and the size of its topics. Used by one thread. */
 final class HeadlineServer implements AutoCloseable {
+    /**
+     * The servers share a disk. With the default of a minute, one would remove files during the turn of another, and Kafka's removal
+     * of a segment can stall synchronous writes for hundreds of milliseconds.
+     */
+    private static final String DELETE_DELAY_MS = "1000";
+
+    private static final Map<String, String> KAFKA_SETTINGS =
+            Map.of("log.segment.delete.delay.ms", DELETE_DELAY_MS, "log.initial.task.delay.ms", "0");
+
     private final Column column;
     private final ServerProcess process;
     private final int httpPort;
@@ -38,11 +47,15 @@ final class HeadlineServer implements AutoCloseable {
         int port = Ports.free();
         int secondPort = Ports.free();
         HeadlineStores stores = HeadlineStores.start();
-        List<String> overrides = stores.settings(column).entrySet().stream()
+        Map<String, String> settings = new HashMap<>(stores.settings(column));
+        if (column == Column.BLOCK) {
+            settings.put("storage.delete.grace.ms", DELETE_DELAY_MS);
+        }
+        List<String> overrides = settings.entrySet().stream()
                 .map(setting -> "--override=" + setting)
                 .toList();
         ServerProcess process = column == Column.KAFKA
-                ? KafkaProcess.start(KafkaProcess.Setup.forBenchmark(kafkaLibraries, "1g"), directory, Map.of())
+                ? KafkaProcess.start(KafkaProcess.Setup.forBenchmark(kafkaLibraries, "1g"), directory, KAFKA_SETTINGS)
                 : FreshetProcess.forBenchmark(home, directory, port, secondPort, Store.CREDENTIALS, overrides);
         PerfTools tools = new PerfTools(home, process.bootstrap(), directory.resolve("client.log"));
         return new HeadlineServer(column, process, secondPort, tools, stores);

@@ -26,7 +26,7 @@ record HeadlineStores(Store main, List<Store> express) implements AutoCloseable 
         return Store.inMemory(ServerSocketFactory.getDefault()).latency(latency);
     }
 
-    /** The only settings that differ from the defaults. */
+    /** The settings that the single broker and the cluster of a column share. */
     Map<String, String> settings(Column column) {
         return switch (column) {
             case KAFKA -> Map.of();

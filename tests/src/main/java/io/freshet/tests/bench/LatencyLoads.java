@@ -4,7 +4,6 @@ package io.freshet.tests.bench;
 import io.freshet.objectstore.ListPrices;
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Latency;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -24,12 +23,6 @@ final class LatencyLoads {
     private static final int STEADY_RATE = 10_000;
     private static final int POLL_MS = 100;
 
-    /** The default of both Freshet's storage.delete.grace.ms and Kafka's log.segment.delete.delay.ms. */
-    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(60);
-
-    /** How much earlier than necessary a turn starts, to allow for variation in its duration. */
-    private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private static final long SECONDS_PER_MONTH = TimeUnit.HOURS.toSeconds(ListPrices.HOURS_PER_MONTH);
     private static final String STEADY = "Produce 10 MB/s";
     private static final String P99 = ": p99 (ms)";
@@ -39,10 +32,6 @@ final class LatencyLoads {
     private final Turns turns;
     private final HeadlineTable table;
     private final HeadlineLoads.Size size;
-    private final Map<Column, Schedule> schedules = new EnumMap<>(Column.class);
-
-    /** When the next turn of the deletion load starts to write, and when it starts the measured producer. */
-    private record Schedule(long writeNanos, long measureNanos) {}
 
     private interface Load {
         Latency run(HeadlineServer server) throws Exception;
@@ -88,7 +77,7 @@ final class LatencyLoads {
 
     /**
      * Each turn writes a new topic and then deletes it, with the topics that the same round of the other loads wrote, as the measured
-     * window opens. A server's turns are one grace period apart, so the files of one round are removed during the window of the next.
+     * window opens. The server removes their files within that window.
      */
     void afterDeletion() throws Exception {
         turns.take(size.rounds(), ThroughputLoads.ON_DISK, this::writeDeleteAndMeasure);
@@ -101,12 +90,7 @@ final class LatencyLoads {
         String ofRound = ".*-" + round;
         server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
         server.createTopicIfAbsent(written, ThroughputLoads.PARTITIONS);
-        Schedule schedule = schedules.getOrDefault(column, new Schedule(System.nanoTime(), System.nanoTime()));
-        long writeNanos = sleepUntil(schedule.writeNanos);
         ThroughputLoads.Client.LARGE_BATCHES.produce(server, written, size.seconds());
-        long measureNanos = sleepUntil(schedule.measureNanos);
-        schedules.put(column, new Schedule(writeNanos + GRACE_NANOS - MARGIN_NANOS, measureNanos + GRACE_NANOS));
-
         try (Admin admin =
                 Admin.create(Map.of("bootstrap.servers", server.tools().bootstrap()))) {
             long warmUpEnd = countRecords(admin) + warmUpRecords();
@@ -126,11 +110,6 @@ final class LatencyLoads {
         }
     }
 
-    private static long sleepUntil(long dueNanos) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-        return System.nanoTime();
-    }
-
     private static long countRecords(Admin admin) throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetSpec> ends = IntStream.range(0, ThroughputLoads.PARTITIONS)
                 .boxed()
@@ -145,7 +124,7 @@ final class LatencyLoads {
         return (long) STEADY_RATE * size.seconds() * 2 / 3;
     }
 
-    /** By default the window lasts 10 s, which is the interval at which Freshet looks for objects to delete. */
+    /** By default the window lasts 10 s. */
     private long steadyRecords() {
         return (long) STEADY_RATE * size.seconds() * 5 / 3;
     }
