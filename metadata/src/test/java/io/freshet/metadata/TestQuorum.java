@@ -33,6 +33,9 @@ final class TestQuorum implements AutoCloseable {
     private final LocalRaftNetwork raft = new LocalRaftNetwork();
     private final LocalCommandNetwork commands = new LocalCommandNetwork();
 
+    /** For the nodes that start from now on. */
+    final Map<String, String> settings = new TreeMap<>(QUICK);
+
     /** Those that run. */
     final Map<Integer, TestNode> nodes = new TreeMap<>();
 
@@ -78,7 +81,7 @@ final class TestQuorum implements AutoCloseable {
     /** Starts one that does not run. */
     TestNode open(int id, FreshetVersion.Range versions) {
         MetadataNodeConfig config =
-                TestNode.voterConfig(directory(id), id, port(id), QUICK).withVersions(versions);
+                TestNode.voterConfig(directory(id), id, port(id), settings).withVersions(versions);
         TestNode node = TestNode.vote(
                 config,
                 new QuorumLink(
@@ -93,7 +96,7 @@ final class TestQuorum implements AutoCloseable {
     /** Starts a stopped voter as a broker-only node. */
     TestNode openWithoutControllerRole(int id) {
         TestNode node = TestNode.follow(
-                TestNode.voterConfig(directory(id), id, port(id), QUICK),
+                TestNode.voterConfig(directory(id), id, port(id), settings),
                 new QuorumLink(
                         List.of(address(1), address(2), address(3)), raft.channel(), Optional.of(commands.routing())),
                 new ManifestFollower.Settings(0, 100));
@@ -107,6 +110,10 @@ final class TestQuorum implements AutoCloseable {
 
     TestNode node(int id) {
         return Objects.requireNonNull(nodes.get(id));
+    }
+
+    void closeListener(int id) {
+        raft.leave(address(id));
     }
 
     void stop(int id) {

@@ -34,7 +34,7 @@ final class HandOverRound {
     /** For the upload while the partitions go on. */
     static final long UPLOAD_MS = 20_000;
 
-    /** From the stop of the partitions on: until the command is sent, and until those who wait for them are sent away. */
+    /** The maximum time from parking until the command is sent. Requests wait for this time and for the command. */
     static final long PARK_MS = 1_000;
 
     /** The command timeout. A command without a response by then is considered lost. */
@@ -99,7 +99,7 @@ final class HandOverRound {
         waitedFor = leaving.size();
         parts.moving().begin(waitedFor);
         parked = leaving.stream().filter(one -> one.partition().park()).toList();
-        Scheduler.Cancellable bound = parts.scheduler().schedule(PARK_MS, this::endWaiting);
+        Scheduler.Cancellable bound = parts.scheduler().schedule(PARK_MS + COMMAND_MS, this::endWaiting);
         return settle().thenComposeAsync(settled -> move(), parts.executor())
                 .whenCompleteAsync(
                         (outcome, error) -> {

@@ -334,9 +334,10 @@ class HandOversTest {
     void aCommandWithoutAResponseCountsAsLost() {
         Command command = command();
         advance(HandOverRound.PARK_MS + 10);
-        assertThat(partition.isParked()).as("requests are kept for longer").isFalse();
+        assertThat(partition.isParked()).as("requests wait for the command").isTrue();
         requireRejected();
         advance(HandOverRound.COMMAND_MS);
+        assertThat(partition.isParked()).as("requests are kept for longer").isFalse();
         Command back = commands.remove();
         assertThat(back.requested).containsExactly(new PartitionHandOver(TOPIC, 0, EPOCH, SELF));
         command.response.complete(List.of(false)); // too late to be believed

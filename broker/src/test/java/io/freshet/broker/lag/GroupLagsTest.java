@@ -41,7 +41,9 @@ import org.junit.jupiter.api.Test;
 class GroupLagsTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);
 
-    private final ControlFixture broker = new ControlFixture();
+    /** One partition, because no groups are listed while another one is loading. */
+    private final ControlFixture broker = new ControlFixture(Map.of("offsets.topic.num.partitions", "1"));
+
     private final Time time = new Time();
     private boolean isCompacted;
     private ScriptedPartition events;

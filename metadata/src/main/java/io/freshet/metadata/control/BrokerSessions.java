@@ -35,7 +35,10 @@ final class BrokerSessions {
     /** Further delays are a sign of overload when they add up to this share of a session. */
     private static final int OVERLOAD_DELAY_DIVISOR = 10;
 
-    /** How long a sign of overload counts. */
+    /** For how many sessions a late timer counts. It is sampled continuously, so lasting overload renews it, but a start does not. */
+    private static final int LATE_TIMER_SESSIONS = 3;
+
+    /** How long a late heartbeat counts as a sign of overload. */
     private static final long OVERLOAD_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
@@ -55,7 +58,7 @@ final class BrokerSessions {
         this.clock = clock;
         this.sessionNs = TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs);
         this.tickedAtNs = clock.nanoTime();
-        this.overloadedUntilNs = tickedAtNs;
+        this.overloadedUntilNs = tickedAtNs - sessionNs; // an election backdates the sessions
     }
 
     private static final class Session {
@@ -115,7 +118,7 @@ final class BrokerSessions {
         excessDelayNs = Math.max(0, excessDelayNs + delayNs - elapsedNs / USUAL_DELAY_DIVISOR);
         if (excessDelayNs > sessionNs / OVERLOAD_DELAY_DIVISOR) {
             excessDelayNs = 0;
-            overloadedUntilNs = nowNs + OVERLOAD_NS;
+            overloadedUntilNs = nowNs + LATE_TIMER_SESSIONS * sessionNs;
         }
     }
 
@@ -164,11 +167,10 @@ final class BrokerSessions {
         return clock.nanoTime() - lastContactNs;
     }
 
-    /** Whether this process was late recently, or a heartbeat of this registration was. */
+    /** Whether this process or a heartbeat of this registration was late, shortly before its last heartbeat or since then. */
     synchronized boolean isOverloaded(int brokerId, long brokerEpoch) {
         Session session = session(brokerId, brokerEpoch);
-        long nowNs = clock.nanoTime();
-        return nowNs - overloadedUntilNs < 0 || nowNs - session.overloadedUntilNs < 0;
+        return session.lastContactNs - overloadedUntilNs < 0 || session.lastContactNs - session.overloadedUntilNs < 0;
     }
 
     /** Ends the session permanently if it has been silent for longer than {@code limitNs}. Returns whether it has expired. */

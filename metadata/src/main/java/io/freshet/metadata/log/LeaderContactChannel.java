@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.network.ListenerName;
@@ -26,15 +27,17 @@ import org.apache.kafka.raft.RaftResponse;
 final class LeaderContactChannel implements NetworkChannel {
     private final NetworkChannel owned;
     private final Clock clock;
+    private final LeaderLoss loss;
     private final Map<Integer, Node> places = new ConcurrentHashMap<>();
     private final AtomicLong snapshotChunks = new AtomicLong();
     private volatile OptionalLong leaderContactNs = OptionalLong.empty();
 
     private volatile long leaderHighWatermark = Long.MAX_VALUE;
 
-    LeaderContactChannel(NetworkChannel owned, Clock clock) {
+    LeaderContactChannel(NetworkChannel owned, Clock clock, LeaderLoss loss) {
         this.owned = owned;
         this.clock = clock;
+        this.loss = loss;
     }
 
     /** The monotonic time of the last response from a leader; empty if there was none. */
@@ -76,7 +79,21 @@ final class LeaderContactChannel implements NetworkChannel {
                     snapshotChunks.incrementAndGet();
                 }
             }
+            if (error == null
+                    && request.data() instanceof FetchRequestData fetch
+                    && response.data() instanceof FetchResponseData fetched) {
+                onFetchResponse(to, fetch, fetched);
+            }
         });
+    }
+
+    private void onFetchResponse(Node from, FetchRequestData request, FetchResponseData response) {
+        if (isLeaders(response)) {
+            loss.onFetched(
+                    from.id(), request.topics().get(0).partitions().get(0).currentLeaderEpoch(), clock.nanoTime());
+        } else if (response.errorCode() == Errors.BROKER_NOT_AVAILABLE.code()) {
+            loss.onDisconnected(from.id(), clock.nanoTime());
+        }
     }
 
     private static long highWatermark(ApiMessage response) {

@@ -79,7 +79,12 @@ public final class RaftMetadataLog implements MetadataLog {
     public RaftMetadataLog(RaftLogSettings settings, Clock clock, NetworkChannel channel, RaftEnvironment environment) {
         this.settings = settings;
         this.time = new ClockTime(clock);
-        this.channel = new LeaderContactChannel(channel, clock);
+        LeaderLoss loss = new LeaderLoss(
+                settings.nodeId().orElse(-1),
+                settings.quorumConfig().requestTimeoutMs(),
+                this::voterIds,
+                this::onLeaderLoss);
+        this.channel = new LeaderContactChannel(channel, clock, loss);
         this.environment = environment;
         LogContext context =
                 new LogContext("[metadata node=" + settings.nodeId().orElse(-1) + "] ");
@@ -98,6 +103,11 @@ public final class RaftMetadataLog implements MetadataLog {
     /** Whether the last voters in the log have the node of this id. Raft's thread, or before it runs. */
     private boolean isVoter(int nodeId) {
         return ControlRecords.haveVoter(client, nodeId);
+    }
+
+    private void onLeaderLoss(ApiMessage resignation) {
+        LOG.info("The active controller no longer accepts connections; proposing an election");
+        handle(resignation, ApiKeys.END_QUORUM_EPOCH.latestVersion(), null);
     }
 
     private void readAgainFrom(long offset) {

@@ -402,10 +402,20 @@ class RevocationsTest implements Clock {
     }
 
     @Test
-    void aPausedBrokerHasOneSessionAMinuteAfterTheOverload() {
+    void theGraceOutlastsTheSignOfOverload() {
         startWithVictim("s3");
         delayController();
-        pass(60_000);
+        pass(2 * SESSION_MS);
+        running.remove(VICTIM);
+        pass(4 * SESSION_MS - 500);
+        assertThat(member().hasEnded()).isFalse();
+    }
+
+    @Test
+    void aPausedBrokerHasOneSessionSoonAfterTheOverload() {
+        startWithVictim("s3");
+        delayController();
+        pass(4 * SESSION_MS);
         running.remove(VICTIM);
 
         pass(SESSION_MS + 500);

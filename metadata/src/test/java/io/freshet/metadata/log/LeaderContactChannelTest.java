@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.runtime.Clock;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.Test;
 /** What can be known of other nodes from Raft's own requests. */
 @SuppressWarnings("try") // close() may throw what the interface lets it
 class LeaderContactChannelTest {
+    private final LeaderLoss loss = new LeaderLoss(1, 2_000, Set::of, resignation -> {});
+
     @Test
     void remembersWhereRaftHasFoundANode() throws Exception {
-        try (LeaderContactChannel channel =
-                new LeaderContactChannel(new SingleVoterChannel(RaftLogSettings.CONTROLLER_LISTENER), Clock.system())) {
+        try (LeaderContactChannel channel = new LeaderContactChannel(
+                new SingleVoterChannel(RaftLogSettings.CONTROLLER_LISTENER), Clock.system(), loss)) {
             assertThat(channel.place(3)).isEmpty();
             send(channel, new Node(-2, "first", 9000));
             assertThat(channel.place(-2)).isEmpty();
@@ -44,7 +47,7 @@ class LeaderContactChannelTest {
     void aLeaderIsHeardAtAnAddressWhoseNodeIsNotKnown() throws Exception {
         AtomicLong nowNs = new AtomicLong(7);
         Responding network = new Responding();
-        try (LeaderContactChannel channel = new LeaderContactChannel(network, new NanoClock(nowNs))) {
+        try (LeaderContactChannel channel = new LeaderContactChannel(network, new NanoClock(nowNs), loss)) {
             network.response = fetched(Errors.NONE, 3);
             send(channel, new Node(-2, "first", 9000));
             assertThat(channel.leaderContactNs()).hasValue(7);
@@ -64,7 +67,7 @@ class LeaderContactChannelTest {
     @Test
     void whoKnowsTheLeaderIsNotHeardForIt() throws Exception {
         Responding network = new Responding();
-        try (LeaderContactChannel channel = new LeaderContactChannel(network, new NanoClock(new AtomicLong(7)))) {
+        try (LeaderContactChannel channel = new LeaderContactChannel(network, new NanoClock(new AtomicLong(7)), loss)) {
             network.response = fetched(Errors.NOT_LEADER_OR_FOLLOWER, 3);
             send(channel, new Node(2, "follower", 9002));
             network.response = new FetchResponseData().setErrorCode(Errors.BROKER_NOT_AVAILABLE.code());
