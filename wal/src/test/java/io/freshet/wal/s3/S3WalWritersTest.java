@@ -390,4 +390,15 @@ class S3WalWritersTest {
         cluster.runtime.advance(10_000);
         assertThat(owner.wal().maxUploadAgeMs()).isEqualTo(1_000);
     }
+
+    @Test
+    void aDefaultProducerIsLimitedOnlyByAFastStore() {
+        reopen(S3WalConfig.Batching.FAST);
+        cluster.bucket.network = (op, key) -> Fate.after(
+                Math.round(6 + 10.0 * cluster.bucket.lastBodyBytes / (1 << 20) + 2 * random.nextExponential()), 0);
+        closedLoop(5, 16);
+        measure(1);
+        Pace pace = measure(5);
+        assertThat(pace.megabytesPerSecond).as(text(pace)).isGreaterThan(32);
+    }
 }
