@@ -144,19 +144,19 @@ final class Brokers implements AutoCloseable {
         await(
                 "the reassignment is accepted",
                 () -> admin.alterPartitionReassignments(targets).all().get() == null);
-        await("the leaders have moved", () -> {
+        Predicate<MetadataResponseData> hasMoved = metadata -> metadata.topics().stream()
+                .allMatch(topic -> topic.partitions().stream()
+                        .allMatch(partition -> targets
+                                .getOrDefault(
+                                        new TopicPartition(topic.name(), partition.partitionIndex()), Optional.empty())
+                                .stream()
+                                .allMatch(target -> target.targetReplicas().get(0) == partition.leaderId())));
+        nodes.forEach(node -> await("the leaders have moved", () -> {
             admin.electLeaders(ElectionType.PREFERRED, targets.keySet())
                     .partitions()
                     .get();
-            return metadata(nodes.get(index)).topics().stream()
-                    .allMatch(topic -> topic.partitions().stream()
-                            .allMatch(partition -> targets
-                                    .getOrDefault(
-                                            new TopicPartition(topic.name(), partition.partitionIndex()),
-                                            Optional.empty())
-                                    .stream()
-                                    .allMatch(target -> target.targetReplicas().get(0) == partition.leaderId())));
-        });
+            return hasMoved.test(metadata(node));
+        }));
     }
 
     private static Optional<NewPartitionReassignment> replicasFrom(int index) {
