@@ -8,6 +8,7 @@ import io.freshet.storage.format.SlotObjects;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /** A slot of an S3 WAL that is damaged, or missing from the store although later slots exist. Such a gap blocks the recovery of the WAL. */
 public final class MissingSlot {
@@ -19,12 +20,14 @@ public final class MissingSlot {
     private final OpenStore store;
     private final ObjectKeys.Slot slot;
     private final long laterSlots;
+    private final long lastSlot;
     private final boolean isDamaged;
 
-    private MissingSlot(OpenStore store, ObjectKeys.Slot slot, long laterSlots, boolean isDamaged) {
+    private MissingSlot(OpenStore store, ObjectKeys.Slot slot, long laterSlots, long lastSlot, boolean isDamaged) {
         this.store = store;
         this.slot = slot;
         this.laterSlots = laterSlots;
+        this.lastSlot = lastSlot;
         this.isDamaged = isDamaged;
     }
 
@@ -38,22 +41,30 @@ public final class MissingSlot {
                     ErrorKind.INVALID,
                     key + " exists in " + store.describe() + " and is intact. Check the key and the bucket");
         }
-        long[] count = {0};
+        LongSummaryStatistics later = new LongSummaryStatistics();
         store.forEachPage(
-                ObjectKeys.walPrefix(slot.brokerId(), slot.brokerEpoch()), key, page -> count[0] += page.size());
-        if (count[0] == 0 && !isDamaged) {
+                ObjectKeys.walPrefix(slot.brokerId(), slot.brokerEpoch()),
+                key,
+                page -> page.forEach(
+                        object -> ObjectKeys.slot(object.key()).ifPresent(found -> later.accept(found.number()))));
+        if (later.getCount() == 0 && !isDamaged) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "No slot follows " + key + " in " + store.describe()
                             + ", so no records are lost and brokers end the WAL automatically. Check the key and the"
                             + " bucket");
         }
-        return new MissingSlot(store, slot, count[0], isDamaged);
+        return new MissingSlot(store, slot, later.getCount(), Math.max(slot.number(), later.getMax()), isDamaged);
     }
 
     /** The number of slots after the gap. */
     public long laterSlots() {
         return laterSlots;
+    }
+
+    /** Stops an owner that still runs, which never looks at the gap. Returns false if a slot was added since the gap was found. */
+    boolean fenceOwner() {
+        return fence(store, new ObjectKeys.Slot(slot.brokerId(), slot.brokerEpoch(), lastSlot + 1));
     }
 
     /**
@@ -63,7 +74,10 @@ public final class MissingSlot {
      * @return false if an object has appeared at the key in the meantime; that object is kept
      */
     public boolean endWal() {
-        if (isDamaged) {
+        if (isDamaged
+                && !ObjectVerdict.of(store, keyOf(slot), ObjectVerdict.ANY_SIZE, true)
+                        .findings()
+                        .isEmpty()) {
             store.await(store.writable().delete(List.of(keyOf(slot))));
         }
         return fence(store, slot);

@@ -127,6 +127,13 @@ public final class WalEnding {
 
     private Report endAtGap(OpenStore store, ObjectKeys.Slot slot) {
         MissingSlot missing = MissingSlot.find(store, slot);
+        if (options.acceptsLoss()) {
+            // A broker that is cut off from the quorum acknowledges writes until it finds a fence.
+            options.watch().run();
+            if (!missing.fenceOwner()) {
+                throw isWritten(WalEpochs.describe(slot.brokerId(), slot.brokerEpoch()));
+            }
+        }
         return new Report(
                 ObjectKeys.slotKey(slot.brokerId(), slot.brokerEpoch(), slot.number()),
                 missing.laterSlots(),
@@ -224,7 +231,7 @@ public final class WalEnding {
         options.watch().run();
         NavigableSet<Long> after = wal.list(fromSlot, stores);
         if (!before.containsAll(after)) {
-            throw isWritten(wal);
+            throw isWritten(wal.toString());
         }
         return after;
     }
@@ -247,7 +254,7 @@ public final class WalEnding {
             }
         }
         if (wal.read(slot, stores, false).hasData()) {
-            throw isWritten(wal);
+            throw isWritten(wal.toString());
         }
     }
 
@@ -285,7 +292,7 @@ public final class WalEnding {
                 .toList();
     }
 
-    private static FreshetException isWritten(PlacedWal wal) {
+    private static FreshetException isWritten(String wal) {
         return invalid(
                 "The " + wal + " is still being written, so it was not ended. A running broker uploads its records from"
                         + " memory. If another broker is taking the WAL over, retry");

@@ -183,6 +183,39 @@ class WalEndingTest {
                 .matches(blocked -> !repair.end(blocked) && blocked.remedy().contains("end-wal " + wal.key(0)));
     }
 
+    @Test
+    void theOwnerOfAnS3WalIsFencedAtItsNextSlot() throws IOException {
+        useOwnStore();
+        wal.delete(3, 4, "a");
+        assertThat(end(3, true).isEnded()).isTrue();
+        assertThat(wal.file("a", 8)).exists();
+        assertThat(wal.takeOver()).isEqualTo(3);
+    }
+
+    @Test
+    void anS3WalThatAFencedBrokerStillWritesIsNotEnded() throws IOException {
+        useOwnStore();
+        wal.delete(3, 4, "a");
+        Runnable write = removeUntilRun(7);
+        assertThatThrownBy(() -> end(3, true, Optional.of(wal), write)).hasMessageContaining("still being written");
+        assertThat(wal.file("a", 3)).doesNotExist();
+    }
+
+    @Test
+    void aDamagedSlotThatIsRestoredMeanwhileIsKept() throws IOException {
+        useOwnStore();
+        Runnable restore = removeUntilRun(3);
+        Files.writeString(wal.file("a", 3), "damaged");
+        assertThat(end(3, true, Optional.of(wal), restore).isEnded()).isFalse();
+        assertThat(wal.takeOver()).isEqualTo(8);
+    }
+
+    private Runnable removeUntilRun(int slot) throws IOException {
+        Path saved = Files.move(wal.file("a", slot), temp.resolve("saved"));
+        return () -> assertThat(saved.toFile().renameTo(wal.file("a", slot).toFile()))
+                .isTrue();
+    }
+
     private void useOwnStore() throws IOException {
         wal.close();
         wal = new WalFixture(temp.resolve("single"), "a");
