@@ -240,6 +240,14 @@ class StoreAdmissionIT {
         assertThat(owner).hasContent("fresh");
     }
 
+    @Test
+    void aHigherIdOfAnotherRangeDoesNotExcuseAMissingObject() throws Exception {
+        run("data", "off", "a");
+        run("data", "off", "b");
+        Files.delete(dataObjects().get(0));
+        assertRejected("data", "off", false, "an older copy");
+    }
+
     private static String altered(String id) {
         return (id.startsWith("0") ? "1" : "0") + id.substring(1);
     }

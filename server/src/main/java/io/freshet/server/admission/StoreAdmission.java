@@ -278,23 +278,29 @@ public final class StoreAdmission {
         }
     }
 
-    /** Tolerates one damaged object in a store that has an owner, unless the newest one is absent, as in an older copy. */
+    /**
+     * Tolerates one damaged object in a store that has an owner. If it is absent, the next ID must exist: each broker has its own range of
+     * IDs, so an older copy of the store can have higher ones.
+     */
     private List<Long> missing(List<LiveObject> objects) {
         List<CompletableFuture<Optional<ObjectStat>>> stats = objects.stream()
                 .map(object -> opened.store().stat(ObjectKeys.dataKey(object.objectId())))
                 .toList();
-        long newestId = objects.stream().mapToLong(LiveObject::objectId).max().orElse(0);
-        boolean hasNewest = false;
+        List<Long> present = new ArrayList<>();
         List<Long> missing = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             long sizeBytes = objects.get(i).sizeBytes();
             Optional<ObjectStat> found = Waiting.on("the lookup of the newest objects", TIMEOUT, stats.get(i));
-            hasNewest |= found.isPresent() && objects.get(i).objectId() == newestId;
+            if (found.isPresent()) {
+                present.add(objects.get(i).objectId());
+            }
             if (found.filter(stat -> stat.sizeBytes() == sizeBytes).isEmpty()) {
                 missing.add(objects.get(i).objectId());
             }
         }
-        return hasNewest && missing.size() == 1 && owner.stored().isPresent() ? List.of() : missing;
+        boolean isDamage =
+                missing.size() == 1 && (present.contains(missing.get(0)) || present.contains(missing.get(0) + 1));
+        return isDamage && owner.stored().isPresent() ? List.of() : missing;
     }
 
     /** The first object or WAL slot in the store. */
