@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.api.AdvertisedLeaders;
+import io.freshet.broker.api.AdvertisedLeaders.View;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
@@ -29,26 +31,27 @@ import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 
 /** Describes the cluster's brokers and, with pagination, its topics from the metadata image. */
 final class ClusterApis {
     private final String clusterId;
-    private final KRaftMetadataCache cache;
+    private final AdvertisedLeaders leaders;
     private final BrokerConfigs configs;
     private final Permissions permissions;
 
-    ClusterApis(String clusterId, KRaftMetadataCache cache, BrokerConfigs configs, Permissions permissions) {
+    ClusterApis(String clusterId, AdvertisedLeaders leaders, BrokerConfigs configs, Permissions permissions) {
         this.clusterId = clusterId;
-        this.cache = cache;
+        this.leaders = leaders;
         this.configs = configs;
         this.permissions = permissions;
     }
 
     void register(ApiRouter router) {
         router.register(ApiKeys.DESCRIBE_CLUSTER, this::describeCluster);
-        router.register(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, this::describeTopicPartitions);
+        router.register(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, this::describeAfterFailover);
     }
 
     private void describeCluster(KafkaRequest request) {
@@ -61,6 +64,7 @@ final class ClusterApis {
             throw new MismatchedEndpointTypeException(
                     "The request was sent to a broker, but an endpoint of type " + requested + " was requested");
         }
+        KRaftMetadataCache cache = leaders.view().cache();
         DescribeClusterResponseData response = new DescribeClusterResponseData()
                 .setEndpointType(EndpointType.BROKER.id())
                 .setClusterId(clusterId)
@@ -80,6 +84,18 @@ final class ClusterApis {
         request.respond(new DescribeClusterResponse(response));
     }
 
+    /** The admin client would report a fenced leader as none, because DescribeCluster does not list it. */
+    private void describeAfterFailover(KafkaRequest request) {
+        DescribeTopicPartitionsRequestData body = ((DescribeTopicPartitionsRequest) request.body()).data();
+        List<Integer> failed = leaders.view().failed().values().stream()
+                .filter(leader -> body.topics().isEmpty()
+                        || body.topics().stream()
+                                .anyMatch(topic -> leader.topics().contains(topic.name())))
+                .map(leader -> leader.broker().id())
+                .toList();
+        leaders.awaitFailover(request, failed, () -> describeTopicPartitions(request));
+    }
+
     private void describeTopicPartitions(KafkaRequest request) {
         DescribeTopicPartitionsRequestData body = ((DescribeTopicPartitionsRequest) request.body()).data();
         Cursor cursor = body.cursor();
@@ -96,6 +112,8 @@ final class ClusterApis {
             throw new InvalidRequestException(
                     "DescribeTopicPartitionsRequest cursor partition must be valid: " + cursor);
         }
+        View view = leaders.view();
+        KRaftMetadataCache cache = view.cache();
         SortedSet<String> topics = new TreeSet<>(isAllTopics ? cache.getAllTopics() : named).tailSet(firstTopic, true);
         List<DescribeTopicPartitionsResponseTopic> hidden = hide(request, topics, isAllTopics);
         DescribeTopicPartitionsResponseData response = cache.describeTopicResponse(
@@ -107,8 +125,16 @@ final class ClusterApis {
         response.topics()
                 .forEach(topic -> topic.setTopicAuthorizedOperations(
                         permissions.operations(request, ResourceType.TOPIC, topic.name())));
+        response.topics().forEach(topic -> reportOffline(view, topic));
         response.topics().addAll(hidden);
         request.respond(new DescribeTopicPartitionsResponse(response));
+    }
+
+    /** Agrees with Metadata responses. As in Kafka, a partition without a leader has no error here. */
+    private static void reportOffline(View view, DescribeTopicPartitionsResponseTopic topic) {
+        topic.partitions().stream()
+                .filter(partition -> view.isOffline(topic.name(), partition.leaderId()))
+                .forEach(partition -> partition.setLeaderId(MetadataResponse.NO_LEADER_ID));
     }
 
     /** Removes the topics that the caller may not see. The response does not reveal whether a requested topic exists. */

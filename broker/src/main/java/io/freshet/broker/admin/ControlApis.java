@@ -88,7 +88,7 @@ public final class ControlApis {
         router.register(
                 ApiKeys.METADATA,
                 new MetadataHandler(clusterId, parts.leaders(), parts.configs(), autoCreation, permissions));
-        new ClusterApis(clusterId, cache, parts.configs(), permissions).register(router);
+        new ClusterApis(clusterId, parts.leaders(), parts.configs(), permissions).register(router);
         TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(parts.metadata(), permissions);
         new TopicApis(topics, cache, parts.configs(), permissions, featureKeys).register(router);
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));

@@ -99,7 +99,12 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
      * requests, so clients that limit their retries by time, and not by number, get their response immediately.
      */
     public void afterFailover(KafkaRequest request, List<Integer> brokerIds, Runnable respond) {
-        if (brokerIds.isEmpty() || retriesUntilTimeout(request)) {
+        awaitFailover(request, retriesUntilTimeout(request) ? List.of() : brokerIds, respond);
+    }
+
+    /** Like {@link #afterFailover}, for requests that no client retries. */
+    public void awaitFailover(KafkaRequest request, List<Integer> brokerIds, Runnable respond) {
+        if (brokerIds.isEmpty()) {
             respond.run();
         } else {
             waits.postpone(request, () -> brokerIds.stream().anyMatch(view.failed::containsKey), respond);

@@ -15,6 +15,8 @@ import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
+import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -46,6 +48,7 @@ class AdvertisedLeadersTest {
 
     @Test
     void requestsWaitForTheNewLeader() {
+        FakeRequest described = describe("t");
         FakeRequest metadata = metadata("t");
         FakeRequest coordinator = findCoordinator();
         broker.scheduler.advance(1_000);
@@ -55,6 +58,7 @@ class AdvertisedLeadersTest {
         broker.scheduler.advance(ShortWaits.POLL_MS);
 
         assertLeader(metadata, 1, 1);
+        assertThat(describedLeaders(described)).containsOnly(1);
         assertThat(coordinatorId(coordinator)).isEqualTo(1);
     }
 
@@ -109,6 +113,35 @@ class AdvertisedLeadersTest {
             }
         });
         assertLeader(request, 2, 1, 2);
+    }
+
+    @Test
+    void describedPartitionsAgreeWithMetadata() {
+        assertThat(describedLeaders(describe(ControlFixture.BLOCK_TOPIC))).containsOnly(-1);
+        FakeRequest slow = describe("t");
+        broker.scheduler.advance(ShortWaits.MAX_WAIT_MS);
+        assertThat(describedLeaders(slow)).containsOnly(2);
+        broker.scheduler.advance(AdvertisedLeaders.MAX_FAILOVER_MS);
+        assertThat(describedLeaders(describe("t"))).containsOnly(-1);
+        move("t", 1);
+        assertThat(describedLeaders(describe("t"))).containsOnly(1);
+    }
+
+    private FakeRequest describe(String topic) {
+        return broker.send(new DescribeTopicPartitionsRequest.Builder(List.of(topic)).build());
+    }
+
+    private static List<Integer> describedLeaders(FakeRequest request) {
+        return request
+                .response(DescribeTopicPartitionsResponse.class)
+                .data()
+                .topics()
+                .iterator()
+                .next()
+                .partitions()
+                .stream()
+                .map(partition -> partition.leaderId())
+                .toList();
     }
 
     private static void assertLeader(FakeRequest request, int leaderId, Integer... listed) {
