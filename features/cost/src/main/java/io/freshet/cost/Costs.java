@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cost;
 
+import static io.freshet.common.stream.WalPlacement.EXPRESS_STORES;
+
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.cost.BrokerUsage.TopicUsage;
@@ -60,10 +62,11 @@ public final class Costs {
         private long retentionMs = -1;
     }
 
-    /** The monthly cost of the slots that one lane writes because of their age. */
-    private record Floor(double perMonth, int slotAgeMs) {
+    /** The monthly cost of the slots that one lane writes before they are full, and the part of it that a strict budget allows. */
+    private record Floor(double perMonth, double budgeted, int slotAgeMs) {
         Floor plus(Floor other) {
-            return new Floor(perMonth + other.perMonth, Math.max(slotAgeMs, other.slotAgeMs));
+            return new Floor(
+                    perMonth + other.perMonth, budgeted + other.budgeted, Math.max(slotAgeMs, other.slotAgeMs));
         }
     }
 
@@ -101,7 +104,11 @@ public final class Costs {
         writes += use.writes();
         reads += use.reads();
         free += use.free();
-        addFloor(WalKeys.S3, perMonth * prices.regional().writes((double) agedSlots), use.slotAgeMs());
+        addFloor(
+                WalKeys.S3,
+                perMonth * prices.regional().writes((double) agedSlots),
+                prices.regional().writes(1),
+                use.slotAgeMs());
         maintenance += (bytesIn == 0 ? writing : 0) + (oldBytesOut == 0 ? reading : 0);
         for (TopicUsage topic : use.topics()) {
             Sum sum = topics.computeIfAbsent(topic.topic(), name -> new Sum());
@@ -119,9 +126,10 @@ public final class Costs {
         }
     }
 
-    private void addFloor(String lane, double perMonth, int slotAgeMs) {
+    private void addFloor(String lane, double perMonth, double slotPrice, int slotAgeMs) {
         if (perMonth > 0) {
-            floors.merge(lane, new Floor(perMonth, slotAgeMs), Floor::plus);
+            double budgeted = Math.min(perMonth, slotPrice * MONTH_MS / slotAgeMs);
+            floors.merge(lane, new Floor(perMonth, budgeted, slotAgeMs), Floor::plus);
         }
     }
 
@@ -142,7 +150,7 @@ public final class Costs {
                 wal.lane(),
                 new WalStoreCost(wal.lane(), billed, ofAge + writing + reading + copies),
                 WalStoreCost::plus);
-        addFloor(wal.lane(), ofAge, wal.slotAgeMs());
+        addFloor(wal.lane(), ofAge, store.writes(wal.lane().equals(WalKeys.S3) ? 1 : EXPRESS_STORES), wal.slotAgeMs());
         Set<String> names = Set.copyOf(wal.topics());
         List<TopicUsage> writers = use.topics().stream()
                 .filter(topic -> topic.bytesIn() > 0 && names.contains(topic.topic()))
@@ -234,7 +242,7 @@ public final class Costs {
             int laterMs = (int) Math.ceil(floor.slotAgeMs * OLDER_SLOTS);
             add(
                     savings,
-                    floor.perMonth * (1 - 1 / OLDER_SLOTS),
+                    floor.perMonth - floor.budgeted / OLDER_SLOTS,
                     String.format(
                             Locale.ROOT,
                             "wal.%1$s.batch.age.max.ms=%2$d and wal.%1$s.puts.per.second=%3$.1f",

@@ -92,6 +92,16 @@ class CostsTest {
     }
 
     @Test
+    void theSavingOfAStrictBudgetIncludesTheSlotsOfWaitingClients() {
+        long slots = 20 * 3600;
+        BrokerUsage use = new BrokerUsage(1, HOUR_MS, slots, 0, 0, 0, 0, slots, 0, 250, List.of(), null, null);
+
+        CostReport report = Costs.of(List.of(use, use), PRICES, List.of(), null, List.of(), NOTHING_KEPT);
+
+        assertThat(report.savings().get(0).perMonth()).isCloseTo(2 * (262.80 - 35.04), CENT);
+    }
+
+    @Test
     void aTopicOnManyBrokersIsOneLineWithWhatWouldSaveMost() {
         long weekMs = 7 * 24 * HOUR_MS;
         TopicUsage here =

@@ -109,6 +109,8 @@ final class CostText {
                 "Produce latency and its price for each broker with a steady load, in three zones and without disks:");
         table.takeLines().forEach(line -> lines.add("  " + line));
         lines.add("  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.");
+        lines.add("  If they are the only writers, a fast store can exceed it.");
+        lines.add("  For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.");
     }
 
     private static void addExpress(List<String> lines, ExpressEstimate express) {

@@ -114,7 +114,8 @@ function WalStores({ stores, amount }) {
 function WalOptions({ options, amount, currency }) {
   return html`<h2>Produce latency and its price</h2>
     <p class="quiet">For each broker with a steady load, calculated from prices and settings. The prices assume three zones, and do not include disks.
-      Clients that wait for commits or records beside other traffic raise the minimum up to the ceiling.</p>
+      Clients that wait for commits or records beside other traffic raise the minimum up to the ceiling.
+      If they are the only writers, a fast store can exceed it. For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.</p>
     <${Rows} label="Produce latency and its price" rows=${options} columns=${[
       { name: "WAL", cell: (row) => row.lane },
       { name: "Setting", cell: (row) => `${row.setting}${row.isCurrent ? " (current)" : ""}` },

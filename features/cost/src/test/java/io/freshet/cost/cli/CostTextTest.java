@@ -97,6 +97,8 @@ class CostTextTest {
                         "  WAL  setting                               average latency  floor a month   ceiling  per GiB",
                         "  s3   wal.s3.batch.age.max.ms=50 (current)  25 ms + PUT             262.80  1,314.00   0.0000",
                         "  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.",
+                        "  If they are the only writers, a fast store can exceed it.",
+                        "  For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.",
                         "",
                         "For each broker with a steady load on the express WAL, calculated from prices and settings:",
                         "  The floor is 448.03 per month at 50 slots per second, including 2.35 for more frequent uploads",
