@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
  * however short, whereas one that keeps up sends less when responses come sooner. Time is an argument. Thread-safe.
  */
 public final class ProducerWindow {
+    /** The fraction of the linger time from which a round is slow. */
+    static final double SLOW = 2 / 3.0;
+
     private static final double FULL = 7 / 8.0;
     private static final int MAX_PROBATION_ROUNDS = 32;
 
@@ -19,6 +22,7 @@ public final class ProducerWindow {
     private static final int LARGE_REQUEST_BYTES = 8192;
 
     private final WaitShare share;
+    private final VaryingBatches batches = new VaryingBatches();
     private int requests;
     private long records;
     private long bytes;
@@ -27,29 +31,45 @@ public final class ProducerWindow {
     private int lastRoundRequests;
     private boolean isMeasured;
     private boolean isInRound;
-    private long slowAtNs;
+    private boolean hasPipelined;
+    private long roundAtNs;
+    private long lingerNs;
+    private double lastRound;
     private int fullRounds;
 
     /** The consecutive full rounds that are required. It grows whenever a faster response has not raised the throughput. */
     private int probationRounds;
 
     public ProducerWindow(long nowNs) {
+        this(nowNs, 1);
+    }
+
+    /** @param brokers the number of brokers among which the producer may take turns */
+    public ProducerWindow(long nowNs, int brokers) {
         this.share = new WaitShare(nowNs);
+        share.spreadOver(brokers);
     }
 
     /** @param lingerMs how long the request can be delayed for batching */
     public synchronized Urgency sent(long nowNs, long requestRecords, long requestBytes, int lingerMs) {
         if (!isInRound) {
             isInRound = true;
-            slowAtNs = nowNs + TimeUnit.MILLISECONDS.toNanos(lingerMs) * 2 / 3;
+            roundAtNs = nowNs;
+            lingerNs = Math.max(1, TimeUnit.MILLISECONDS.toNanos(lingerMs));
         }
         requests++;
         records += requestRecords;
         bytes += requestBytes;
+        if (requests > 1) {
+            // A producer that does not wait for this broker does not wait for the others either.
+            share.spreadOver(1);
+            hasPipelined = true;
+        }
+        boolean awaitsBatch = !hasPipelined && batches.add(requestRecords, lastRound) && share.begin(nowNs);
         boolean isWaiting = isFull() && share.begin(nowNs) && fullRounds >= probationRounds;
         // A producer that has never had two records in flight needs no slow round to show its window.
         if ((!isMeasured && windowRecords > 1) || !(isWaiting || hasBacklog(requestBytes))) {
-            return Urgency.NONE;
+            return awaitsBatch ? Urgency.AWAITED : Urgency.NONE;
         }
         return requests == lastRoundRequests ? Urgency.BLOCKED : Urgency.AWAITED;
     }
@@ -59,7 +79,8 @@ public final class ProducerWindow {
         if (isInRound) {
             isInRound = false;
             share.end(nowNs);
-            endRound(nowNs - slowAtNs >= 0);
+            lastRound = (double) (nowNs - roundAtNs) / lingerNs;
+            endRound(lastRound >= SLOW);
         }
         requests--;
         records -= requestRecords;

@@ -8,12 +8,13 @@ import java.util.concurrent.TimeUnit;
  * among three brokers, and excludes one that writes once a second or on a timer. Time is an argument. Not thread-safe.
  */
 public final class WaitShare {
-    private static final int WAIT_WEIGHT = 3;
+    private static final int MIN_BROKERS = 3;
     private static final long MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** The network and the default {@code linger.ms}, which would outweigh the waits for a fast store. */
     private static final long TURNAROUND_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    private int brokers = MIN_BROKERS;
     private long balanceNs = -MEMORY_NS;
     private long changedAtNs;
     private boolean isWaiting;
@@ -38,12 +39,17 @@ public final class WaitShare {
         this.beganAtNs = nowNs;
     }
 
+    /** Lowers the required share for a client that may take turns among more than three brokers. */
+    void spreadOver(int brokerCount) {
+        brokers = Math.max(MIN_BROKERS, brokerCount);
+    }
+
     /** Begins a wait, unless one is in progress. Returns whether the share is exceeded. */
     public boolean begin(long nowNs) {
         if (!isWaiting) {
             intervals.add(nowNs - beganAtNs);
             beganAtNs = nowNs;
-            change(nowNs, -Math.max(0, nowNs - changedAtNs - TURNAROUND_NS));
+            change(nowNs, -Math.max(0, (nowNs - changedAtNs) * MIN_BROKERS / brokers - TURNAROUND_NS));
             if (balanceNs > 0 && !isExceeded) {
                 // The wait now moves to the client's other brokers, which need time to detect it too.
                 balanceNs = MEMORY_NS;
@@ -58,7 +64,7 @@ public final class WaitShare {
     public void end(long nowNs) {
         if (isWaiting) {
             waits.add(nowNs - beganAtNs);
-            change(nowNs, WAIT_WEIGHT * (nowNs - changedAtNs));
+            change(nowNs, (nowNs - changedAtNs) * (4L * brokers - MIN_BROKERS) / brokers);
         }
     }
 

@@ -5,22 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProducerWindowTest {
     private static final long MS = 1_000_000;
 
     /** Other traffic closes a slot of each broker every 250 ms, and a put takes 40 ms on average. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aProducerThatWaitsForThreeBrokersInTurnIsDetected(boolean isRoundRobin) {
-        List<ProducerWindow> brokers = List.of(new ProducerWindow(0), new ProducerWindow(0), new ProducerWindow(0));
-        long[] slotAtMs = {0, 30, 170};
+    @CsvSource({"3, true", "3, false", "6, true", "6, false", "12, true", "12, false"})
+    void aProducerThatWaitsForBrokersInTurnIsDetected(int count, boolean isRoundRobin) {
+        List<ProducerWindow> brokers =
+                Stream.generate(() -> new ProducerWindow(0, count)).limit(count).toList();
+        long[] slotAtMs = new Random(2).longs(count, 0, 250).toArray();
         Random random = new Random(1);
         int sent = 0;
         for (long nowMs = 1_000; nowMs < 121_000; nowMs += 2) {
-            int id = isRoundRobin ? sent % 3 : random.nextInt(3);
+            int id = isRoundRobin ? sent % count : random.nextInt(count);
             int bytes = 1 + random.nextInt(1_000);
             if (brokers.get(id).sent(nowMs * MS, 1, bytes, 250) == Urgency.NONE) {
                 nowMs += Math.floorMod(slotAtMs[id] - nowMs, 250);

@@ -62,7 +62,10 @@ final class AppendStage {
         this.permissions = permissions;
         this.clock = clock;
         this.waits = waits;
-        this.waiting = new WaitingProducers(clock);
+        this.waiting = new WaitingProducers(
+                clock, () -> (int) partitions.led().image().get().cluster().brokers().values().stream()
+                        .filter(broker -> !broker.fenced())
+                        .count());
         this.forwarded = new ForwardedAppends(rejectedBatches, partitions.led().mayServe(), clock);
         this.bytesIn = meters.counter("freshet.produce.bytes");
     }

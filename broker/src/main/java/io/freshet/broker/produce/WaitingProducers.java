@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports to the WALs which produce requests their clients wait for. Thread-safe. */
@@ -20,6 +21,7 @@ final class WaitingProducers {
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
+    private final IntSupplier brokers;
     private final Map<String, Connection> connections = new ConcurrentHashMap<>();
 
     private static final class Connection {
@@ -27,14 +29,15 @@ final class WaitingProducers {
         volatile long usedAtNs;
         volatile long awaitedUntilNs;
 
-        Connection(long nowNs) {
-            window = new ProducerWindow(nowNs);
+        Connection(long nowNs, int brokers) {
+            window = new ProducerWindow(nowNs, brokers);
             usedAtNs = nowNs;
             awaitedUntilNs = nowNs;
         }
     }
 
-    WaitingProducers(Clock clock) {
+    WaitingProducers(Clock clock, IntSupplier brokers) {
+        this.brokers = brokers;
         this.clock = clock;
     }
 
@@ -73,7 +76,8 @@ final class WaitingProducers {
                 return;
             }
             long nowNs = clock.nanoTime();
-            Connection connection = connections.computeIfAbsent(connectionId, id -> new Connection(nowNs));
+            Connection connection =
+                    connections.computeIfAbsent(connectionId, id -> new Connection(nowNs, brokers.getAsInt()));
             connection.usedAtNs = nowNs;
             if (extendsTransaction) {
                 connection.awaitedUntilNs = nowNs + SHORT_TRANSACTION_NS;

@@ -29,6 +29,7 @@ class S3WalWritersTest {
     private final List<Long> latencies = new ArrayList<>();
     private final byte[] batch = new byte[BATCH_BYTES];
     private Owner owner;
+    private int brokers = 1;
     private long acknowledgedBytes;
     private long nextOffset;
     private long countedBytes;
@@ -114,7 +115,7 @@ class S3WalWritersTest {
 
     /** A connection that accumulates records of 1 KiB while it has its maximum of requests in flight. */
     private final class Client {
-        final ProducerWindow window = new ProducerWindow(now());
+        final ProducerWindow window = new ProducerWindow(now(), brokers);
         int freeRequests;
         int queued;
         int acknowledged;
@@ -345,6 +346,32 @@ class S3WalWritersTest {
         steadyClients(count, maxRequests, perSecond, isRegular);
         measure(10);
         Pace pace = measure(15);
+        assertThat(pace.putsPerSecond).as(text(pace)).isLessThan(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 20, 200})
+    void aProducerThatWaitsForBatchesOfVaryingSizeIsFast(int maxRecords) {
+        steadyClients(3, 5, 100, false);
+        measure(3);
+        Client client = new Client(1);
+        int[] batches = {0};
+        client.onResponse = () -> {
+            batches[0]++;
+            client.offer(1 + random.nextInt(maxRecords));
+        };
+        client.offer(1);
+        measure(60);
+        assertThat(batches[0] / 60).isGreaterThanOrEqualTo(15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 0.2, false", "5, 0.5, false", "5, 1, false", "5, 1, true", "1, 20, false"})
+    void slowProducersOfALargeClusterStayNearTheBudget(int maxRequests, double perSecond, boolean isRegular) {
+        brokers = 12;
+        steadyClients(20, maxRequests, perSecond, isRegular);
+        measure(60);
+        Pace pace = measure(60);
         assertThat(pace.putsPerSecond).as(text(pace)).isLessThan(5);
     }
 

@@ -33,7 +33,7 @@ public final class RelayConnection {
             window = new ProducerWindow(nowNs);
         }
         inFlight++;
-        return window.sent(nowNs, message.recordCount(), message.recordBytes(), lingerMs) == Urgency.BLOCKED
+        return window.sent(nowNs, message.recordCount(), message.recordBytes(), lingerMs) != Urgency.NONE
                 && inFlight == 1;
     }
 

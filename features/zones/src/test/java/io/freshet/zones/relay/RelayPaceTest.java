@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Latency and cost with S3's latencies and list prices, on virtual time. */
 class RelayPaceTest {
@@ -23,6 +25,7 @@ class RelayPaceTest {
     private final RelayMessage batch = RelayMessage.of(ByteBuffer.allocate(BATCH_BYTES));
     private final List<Long> latenciesMs = new ArrayList<>();
     private boolean isStopped;
+    private int maxRecords = 1;
 
     RelayPaceTest() {
         world.store.putMs = size -> (int) (25 + 6 * size / MIB + 15 * world.random.nextExponential());
@@ -35,7 +38,10 @@ class RelayPaceTest {
 
     private CompletableFuture<Void> send(int ownerId) {
         long sentMs = world.wallMs();
-        return world.relay.send(connection, ownerId, batch).thenRun(() -> latenciesMs.add(world.wallMs() - sentMs));
+        int records = maxRecords == 1 ? 1 : 1 + world.random.nextInt(maxRecords);
+        RelayMessage message =
+                new RelayMessage(batch.parts(), BATCH_BYTES * records / maxRecords, BATCH_BYTES, records);
+        return world.relay.send(connection, ownerId, message).thenRun(() -> latenciesMs.add(world.wallMs() - sentMs));
     }
 
     @AfterEach
@@ -98,8 +104,10 @@ class RelayPaceTest {
         assertThat(world.store.puts).isOne();
     }
 
-    @Test
-    void aProducerThatWaitsForEachRecordDoesNotLingerBesideOtherTraffic() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void aProducerThatWaitsDoesNotLingerBesideOtherTraffic(int maxRecords) {
+        this.maxRecords = maxRecords;
         world.policy = new RelayPolicy(false, 140);
         world.startOwner(1, message -> {
             CompletableFuture<ByteBuffer> durable = new CompletableFuture<>();
