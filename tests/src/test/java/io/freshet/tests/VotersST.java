@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.workload.Prober;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class VotersST {
     Path directory;
 
     @Test
+    @Expects("cannot connect to broker [123] ") // Without a quorum, killed brokers are not fenced.
     void votersAreKilledOneByOneAndComeBack() throws Exception {
         try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 4, Map.of("broker.lease.extension.max.ms", "0"))) {
             List<TopicPartition> partitions = cluster.createTopic("voted", PARTITIONS);
