@@ -7,6 +7,8 @@ import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.RequestHandler;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.common.FeatureVersion;
@@ -54,6 +56,14 @@ public final class GroupApis {
         router.register(
                 ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, groups.deletedOffsets(), cache, permissions));
         router.register(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, cache, permissions));
+        router.wrap(
+                ApiKeys.JOIN_GROUP,
+                next -> groups.afterLoad(
+                        request -> ((JoinGroupRequest) request.body()).data().groupId(), next));
+        router.wrap(
+                ApiKeys.OFFSET_COMMIT,
+                next -> groups.afterLoad(
+                        request -> ((OffsetCommitRequest) request.body()).data().groupId(), next));
     }
 
     /** A protocol has its APIs only in clusters whose level of {@code feature} knows it. */

@@ -9,10 +9,14 @@ import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Threads;
+import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestHandler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -136,6 +140,15 @@ public final class GroupCoordination implements AutoCloseable {
 
     WaitingCommits commits() {
         return commits;
+    }
+
+    RequestHandler afterLoad(Function<KafkaRequest, String> groupId, RequestHandler next) {
+        return new LoadRetries(
+                parts.scheduler(),
+                request -> parts.partitions()
+                        .isArriving(new TopicPartition(
+                                Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor(groupId.apply(request)))),
+                next);
     }
 
     DeletedTopicOffsets deletedOffsets() {
