@@ -331,9 +331,7 @@ final class KafkaWiring {
     private AdvertisedLeaders advertisedLeaders(MetadataNode metadata) {
         AdvertisedLeaders leaders = new AdvertisedLeaders(
                 config.nodeId(),
-                (image, brokerId) -> config.walPathOf(brokerId).isPresent()
-                        ? topic -> true
-                        : Failover.automaticTopics(image, metadata.manifests(), brokerId),
+                (image, brokerId) -> Failover.automaticTopics(image, metadata.manifests(), brokerId),
                 runtime.scheduler());
         metadata.addListener(leaders);
         return leaders;
