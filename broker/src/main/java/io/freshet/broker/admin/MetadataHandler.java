@@ -204,6 +204,10 @@ final class MetadataHandler implements RequestHandler {
                     : view.leaderId(topic.name(), partition.partitionIndex());
             if (view.isOffline(topic.name(), leaderId)) {
                 partition.setLeaderId(MetadataResponse.NO_LEADER_ID).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
+            } else if (partition.offlineReplicas().contains(leaderId)) {
+                partition.setOfflineReplicas(partition.offlineReplicas().stream()
+                        .filter(id -> id != leaderId)
+                        .toList());
             }
         }
     }

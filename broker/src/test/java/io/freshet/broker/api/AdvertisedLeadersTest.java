@@ -151,6 +151,7 @@ class AdvertisedLeadersTest {
                 .isNotEmpty()
                 .allSatisfy(partition -> {
                     assertThat(partition.leaderId()).isEqualTo(leaderId);
+                    assertThat(partition.offlineReplicas()).doesNotContain(leaderId);
                     assertThat(Errors.forCode(partition.errorCode()))
                             .isEqualTo(leaderId < 0 ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE);
                 });
