@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Damage that stops a failover or a start needs no command but {@code freshet storage repair}. */
 @Slow.Storage
+@LongRun
 @Expects({Expects.LOST_SESSION, Expects.LOST_STORE, "Failed to open", "data/"})
 class RepairST {
     private static final TopicPartition LOG = new TopicPartition("log", 0);
@@ -36,7 +37,6 @@ class RepairST {
     Path directory;
 
     @Test
-    @LongRun
     void aFailoverContinuesAfterALostSlot() throws Exception {
         try (Cluster cluster = startWithRecords(3)) {
             Files.delete(objectWith("wal", "value-2"));
@@ -57,7 +57,6 @@ class RepairST {
     }
 
     @Test
-    @LongRun
     void aNodeStartsWithItsNewestObjectTruncated() throws Exception {
         try (Cluster cluster = startWithRecords(1)) {
             cluster.stop(1);
