@@ -24,6 +24,8 @@ import io.freshet.broker.transaction.MarkerWriter;
 import io.freshet.broker.transaction.TransactionCoordination;
 import io.freshet.broker.transaction.TransactionParts;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.Threads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +92,9 @@ public final class ControlFixture implements AutoCloseable {
     public volatile BrokerRequests peers =
             (to, request) -> CompletableFuture.failedFuture(new AssertionError("there is no broker " + to));
 
+    /** The group coordinator loads on its own threads, so the requests that wait for it need real time. */
+    private final Threads.SchedulerThread groupScheduler = Threads.scheduler("group-retries");
+
     private final Metrics metrics = new Metrics();
     private final MetricsRegistry registry = new MetricsRegistry();
 
@@ -129,21 +134,12 @@ public final class ControlFixture implements AutoCloseable {
         this.cluster.validator = ConfigChangeValidation.of(configs.values());
         this.topicConfigs = new TopicConfigs(configs);
         this.cache = ControlApis.cacheOf(NODE_ID, this.cluster);
-        CoordinatorParts parts = new CoordinatorParts(
-                NODE_ID,
-                configs.values(),
-                this.cluster,
-                partitions,
-                topicConfigs,
-                scheduler,
-                Time.SYSTEM,
-                metrics,
-                registry);
+        CoordinatorParts parts = parts(scheduler);
         BrokerRequests others = (to, request) -> peers.send(to, request);
         ProducerIds producerIds = new ProducerIds(() -> this.cluster.allocateProducerIds(NODE_ID, 1));
         this.transactions = new TransactionCoordination(parts, producerIds);
         this.groups = GroupCoordination.start(
-                parts,
+                parts(groupScheduler),
                 new CoordinatorCalls(NODE_ID, "PLAINTEXT", this.cluster, transactions, others),
                 permissions,
                 new GroupCoordination.Sources(
@@ -189,6 +185,11 @@ public final class ControlFixture implements AutoCloseable {
                         "memory:"));
     }
 
+    private CoordinatorParts parts(Scheduler timers) {
+        return new CoordinatorParts(
+                NODE_ID, configs.values(), cluster, partitions, topicConfigs, timers, Time.SYSTEM, metrics, registry);
+    }
+
     /** Sends {@code request} and returns its response, which must arrive within a few seconds. */
     @SuppressWarnings("unchecked")
     public <T extends AbstractResponse> T call(AbstractRequest request) {
@@ -208,6 +209,7 @@ public final class ControlFixture implements AutoCloseable {
     /** Ends the broker process; the partitions live on. */
     public void stop() {
         groups.close();
+        groupScheduler.close();
         shares.close();
         transactions.close();
         metrics.close();
