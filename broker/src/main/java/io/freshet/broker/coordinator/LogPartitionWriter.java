@@ -75,12 +75,14 @@ public final class LogPartitionWriter implements PartitionWriter {
         this.onFailed = onFailed;
     }
 
+    /** As in Kafka, this does nothing if the partition has just closed, because the resignation follows. */
     @Override
     public void registerListener(TopicPartition partition, Listener listener) {
-        PartitionLog log = partitions.ownedLog(partition).orElseThrow(() -> notLeader(partition));
-        Registration registration = new Registration(log, new Bridge(partition, listener));
-        registrations.put(new ListenerKey(partition, listener), registration);
-        log.addHighWatermarkListener(registration.bridge);
+        partitions.ownedLog(partition).ifPresent(log -> {
+            Registration registration = new Registration(log, new Bridge(partition, listener));
+            registrations.put(new ListenerKey(partition, listener), registration);
+            log.addHighWatermarkListener(registration.bridge);
+        });
     }
 
     @Override

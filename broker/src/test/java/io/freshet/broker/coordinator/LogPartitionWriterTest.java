@@ -106,6 +106,16 @@ class LogPartitionWriterTest {
     }
 
     @Test
+    void aPartitionThatClosesAsItsLoadEndsRejectsOnlyAppends() {
+        PartitionWriter.Listener listener = (partition, offset) -> {};
+        writer.registerListener(PARTITION, listener);
+
+        assertThatThrownBy(() -> writer.append(PARTITION, VerificationGuard.SENTINEL, records("a"), (short) 0))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+        writer.deregisterListener(PARTITION, listener);
+    }
+
+    @Test
     void aRejectedVerificationFailsTheFutureSoThatTheCoordinatorTranslatesTheError() {
         open();
         logs.expireLease();
