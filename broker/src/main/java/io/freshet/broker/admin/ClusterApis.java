@@ -135,6 +135,10 @@ final class ClusterApis {
         topic.partitions().stream()
                 .filter(partition -> view.isOffline(topic.name(), partition.leaderId()))
                 .forEach(partition -> partition.setLeaderId(MetadataResponse.NO_LEADER_ID));
+        topic.partitions()
+                .forEach(partition -> partition.setOfflineReplicas(partition.offlineReplicas().stream()
+                        .filter(id -> id != partition.leaderId())
+                        .toList()));
     }
 
     /** Removes the topics that the caller may not see. The response does not reveal whether a requested topic exists. */

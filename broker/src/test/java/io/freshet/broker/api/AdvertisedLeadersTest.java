@@ -132,16 +132,15 @@ class AdvertisedLeadersTest {
     }
 
     private static List<Integer> describedLeaders(FakeRequest request) {
-        return request
-                .response(DescribeTopicPartitionsResponse.class)
+        var partitions = request.response(DescribeTopicPartitionsResponse.class)
                 .data()
                 .topics()
                 .iterator()
                 .next()
-                .partitions()
-                .stream()
-                .map(partition -> partition.leaderId())
-                .toList();
+                .partitions();
+        assertThat(partitions)
+                .noneMatch(partition -> partition.offlineReplicas().contains(partition.leaderId()));
+        return partitions.stream().map(partition -> partition.leaderId()).toList();
     }
 
     private static void assertLeader(FakeRequest request, int leaderId, Integer... listed) {
