@@ -6,11 +6,12 @@ const [bootstrap, topic] = process.argv.slice(2)
 const kafka = new Kafka({ brokers: bootstrap.split(','), logCreator: () => ({ log }) => console.error(JSON.stringify(log)) })
 const producer = kafka.producer()
 const consumer = kafka.consumer({ groupId: topic })
+const batchSize = topic.endsWith('batches') ? 5 : 1
 const queue = []
 
 async function send() {
-  const batch = queue.splice(0)
-  if (batch.length === 0) return
+  if (queue.length < batchSize) return
+  const batch = queue.splice(0, batchSize)
   await producer.send({ topic, messages: batch.map((number) => ({ key: number, value: number })) }).then(
     () => batch.forEach((number) => console.log('acked', number)),
     (error) => batch.forEach((number) => console.log('failed', number, error.message)))

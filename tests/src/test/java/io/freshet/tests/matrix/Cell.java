@@ -52,7 +52,7 @@ final class Cell {
         }
         int unexpected = switch (client) {
             case JAVA -> failed + lost + resent + duplicated + reordered + skipped;
-            case AIOKAFKA -> failed + lost + duplicated + reordered + skipped;
+            case AIOKAFKA, KAFKAJS -> failed + lost + duplicated + reordered + skipped;
             // Several requests are in flight, without idempotence.
             case LIBRDKAFKA -> failed + lost + duplicated + skipped;
             // The same, and its retries end after 0.3 s.
@@ -70,7 +70,7 @@ final class Cell {
                         + Math.max(0, skipped - consumerErrors);
             // It retries per broker: records are dropped if their new leader has already responded, and resent if it
             // has not.
-            case KAFKAJS -> failed + reordered + skipped;
+            case KAFKAJS_BATCHES -> failed + reordered + skipped;
         };
         return unexpected == 0;
     }

@@ -17,6 +17,7 @@ enum Client {
     KAFKA_GO,
     KAFKA_GO_ACKS_ALL,
     KAFKAJS,
+    KAFKAJS_BATCHES,
     AIOKAFKA;
 
     /** Also the name of the group. It selects the variant of a program that has two. */
@@ -24,9 +25,9 @@ enum Client {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The time between records. kafka-go's consumer waits for a commit after each. */
+    /** The time between records. kafka-go's consumer waits for a commit after each, and KafkaJS for its acknowledgment. */
     Duration interval() {
-        return Duration.ofMillis(isKafkaGo() ? 300 : 100);
+        return Duration.ofMillis(isKafkaGo() || this == KAFKAJS ? 300 : 100);
     }
 
     /** Enough consecutive records to include each partition. kafka-go alternates between them, and the others hash the key. */
@@ -54,7 +55,7 @@ enum Client {
             case AIOKAFKA -> python("aiokafka");
             case SARAMA, SARAMA_IDEMPOTENT -> go("sarama");
             case KAFKA_GO, KAFKA_GO_ACKS_ALL -> go("kafka-go");
-            case KAFKAJS -> {
+            case KAFKAJS, KAFKAJS_BATCHES -> {
                 run("sh", "-c", "cd clients/kafkajs && { test -d node_modules || npm ci; }");
                 yield List.of("node", "clients/kafkajs/matrix.js");
             }
