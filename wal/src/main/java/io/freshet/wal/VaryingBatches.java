@@ -6,13 +6,15 @@ package io.freshet.wal;
  * response as after a slow one, whereas those of a producer that keeps up shrink with the latency. Not thread-safe.
  */
 final class VaryingBatches {
-    private static final double MAX_SCORE = 8;
-    private static final double MIN_SCORE = -0.5;
+    /** By how many average requests the sizes may fall short by chance. */
+    private static final int TOLERANCE = 4;
+    /** Per request. It lets a rejected producer have another fast response after about 30 slow ones. */
+    private static final double DECAY = 255 / 256.0;
 
-    /** Lets a rejected producer have another fast response after at most 32 slow ones. */
-    private static final double RECOVERY = 1 / 64.0;
+    private double fastSum;
+    /** The required {@link #fastSum} in units of {@link #slowAverage}, so a better average also corrects earlier comparisons. */
+    private double required;
 
-    private double score = 1;
     private double slowAverage;
     private int samples;
 
@@ -24,15 +26,16 @@ final class VaryingBatches {
     boolean add(long records, double lastRound) {
         // Every request has one record, however little has accumulated.
         long size = records - 1;
+        fastSum *= DECAY;
+        required *= DECAY;
         if (lastRound >= ProducerWindow.SLOW) {
-            samples = Math.min(8, samples + 1);
+            samples = Math.min(32, samples + 1);
             slowAverage += (size - slowAverage) / samples;
-            score += score <= 0 ? RECOVERY : 0;
-        } else if (slowAverage > 0) {
+        } else if (samples > 0) {
+            fastSum += size;
             // The threshold is halfway between the relative sizes of the two kinds of producers.
-            score += Math.min(3, size / slowAverage) - (1 + lastRound) / 2;
-            score = Math.max(MIN_SCORE, Math.min(MAX_SCORE, score));
+            required += (1 + lastRound) / 2;
         }
-        return samples >= 4 && slowAverage > 0 && score > 0;
+        return samples >= 4 && fastSum > slowAverage * (required - TOLERANCE);
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -365,6 +366,38 @@ class S3WalWritersTest {
         assertThat(batches[0] / 60).isGreaterThanOrEqualTo(15);
     }
 
+    /** Like KafkaJS, it splits each batch and waits for all parts. The slowest of five puts allows about 15 calls per second. */
+    @ParameterizedTest
+    @CsvSource({"5, true", "10, true", "10, false", "20, true", "20, false", "200, true"})
+    void aProducerThatWaitsForFiveBrokersAtOnceIsLimitedByTheSlowestPut(int maxRecords, boolean hasKeys) {
+        int brokers = 5;
+        List<S3WalWritersTest> lanes = new ArrayList<>();
+        List<Client> clients = new ArrayList<>();
+
+        for (int i = 0; i < brokers; i++) {
+            S3WalWritersTest lane = lane();
+            lane.random.setSeed(random.nextLong());
+            lane.brokers = brokers;
+            lane.steadyClients(1, 5, 50, false);
+            lane.measure(4);
+            lanes.add(lane);
+            clients.add(lane.new Client(1));
+        }
+        int calls = 0;
+        int next = 0;
+        for (int ms = 0; ms < 60_000; ms++) {
+            if (clients.stream().allMatch(client -> client.queued == 0 && client.freeRequests == 1)) {
+                calls++;
+                for (int left = 1 + random.nextInt(maxRecords); left > 0; left--) {
+                    clients.get(hasKeys ? random.nextInt(brokers) : next++ % brokers)
+                            .offer(1);
+                }
+            }
+            lanes.forEach(lane -> lane.cluster.runtime.advance(1));
+        }
+        assertThat(calls / 60.0).isGreaterThan(13);
+    }
+
     @ParameterizedTest
     @CsvSource({"5, 0.2, false", "5, 0.5, false", "5, 1, false", "5, 1, true", "1, 20, false"})
     void slowProducersOfALargeClusterStayNearTheBudget(int maxRequests, double perSecond, boolean isRegular) {
@@ -373,6 +406,16 @@ class S3WalWritersTest {
         measure(60);
         Pace pace = measure(60);
         assertThat(pace.putsPerSecond).as(text(pace)).isLessThan(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20})
+    void producersWithOneRequestInFlightStayNearTheBudgetAsTheirLoadGrows(int perSecond) {
+        List<Client> clients = Stream.generate(() -> new Client(1)).limit(20).toList();
+        clients.forEach(client -> client.steady(perSecond, false));
+        measure(30);
+        clients.forEach(client -> client.steady(10 * perSecond, false));
+        assertThat(measure(60).putsPerSecond).isLessThan(5);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.freshet.zones.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.wal.ProducerWindow;
+import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Latency and cost with S3's latencies and list prices, on virtual time. */
@@ -22,10 +25,11 @@ class RelayPaceTest {
 
     private final RelayWorld world = new RelayWorld(1, 64 << 20);
     private final RelayConnection connection = new RelayConnection();
-    private final RelayMessage batch = RelayMessage.of(ByteBuffer.allocate(BATCH_BYTES));
+    private RelayMessage batch = RelayMessage.of(ByteBuffer.allocate(BATCH_BYTES));
     private final List<Long> latenciesMs = new ArrayList<>();
     private boolean isStopped;
     private int maxRecords = 1;
+    private int lastRecords;
 
     RelayPaceTest() {
         world.store.putMs = size -> (int) (25 + 6 * size / MIB + 15 * world.random.nextExponential());
@@ -39,8 +43,11 @@ class RelayPaceTest {
     private CompletableFuture<Void> send(int ownerId) {
         long sentMs = world.wallMs();
         int records = maxRecords == 1 ? 1 : 1 + world.random.nextInt(maxRecords);
-        RelayMessage message =
-                new RelayMessage(batch.parts(), BATCH_BYTES * records / maxRecords, BATCH_BYTES, records);
+        lastRecords = records;
+        RelayMessage message = records == maxRecords
+                ? batch
+                : RelayMessage.of(ByteBuffer.allocate(batch.recordBytes() * records / maxRecords));
+        message = new RelayMessage(message.parts(), message.recordBytes(), message.heldBytes(), records);
         return world.relay.send(connection, ownerId, message).thenRun(() -> latenciesMs.add(world.wallMs() - sentMs));
     }
 
@@ -124,5 +131,41 @@ class RelayPaceTest {
         }
         assertThat(meanLatencyMs()).isLessThan(90);
         assertThat(world.store.puts).isLessThanOrEqualTo((2 + SECONDS) * 1_000 / 140);
+    }
+
+    /** The owner's WAL has other traffic, which closes a slot every 250 ms. */
+    private void startOwnerWithS3Wal() {
+        ProducerWindow window = new ProducerWindow(world.nanoTime());
+        long[] slotAtMs = {0};
+        world.startOwner(1, message -> {
+            int records = lastRecords;
+            boolean lingers = window.sent(world.nanoTime(), records, records, 250) == Urgency.NONE;
+            int lingerMs = lingers ? Math.floorMod(slotAtMs[0] - world.wallMs(), 250) : 0;
+            slotAtMs[0] = world.wallMs() + lingerMs;
+            CompletableFuture<ByteBuffer> durable = new CompletableFuture<>();
+            world.schedule(lingerMs + world.store.putMs.applyAsInt(0), () -> {
+                window.responded(world.nanoTime(), records, records);
+                durable.complete(ByteBuffer.allocate(12));
+            });
+            return durable;
+        });
+    }
+
+    /** The two PUTs and the GET take 100 ms, during which the next object already collects the other traffic. */
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true, 100", "false, 1"})
+    void aProducerThatWaitsForObjectsWritesAboutOncePerLingerTimeAndAddsNoPut(boolean isStrict, int maxRecords) {
+        this.maxRecords = maxRecords;
+        batch = RelayMessage.of(ByteBuffer.allocate(32 << 10));
+        world.policy = new RelayPolicy(isStrict, 140);
+        startOwnerWithS3Wal();
+        sendInALoop();
+        RelayConnection other = new RelayConnection();
+        for (int ms = 0; ms < 30_000; ms += 10) {
+            world.relay.send(other, 2, batch);
+            world.advance(10);
+        }
+        assertThat(meanLatencyMs()).isLessThan(170);
+        assertThat(world.store.puts / 30.0).isBetween(6.5, 7.3);
     }
 }
