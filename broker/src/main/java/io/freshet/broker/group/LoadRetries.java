@@ -8,6 +8,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -24,10 +25,10 @@ record LoadRetries(Scheduler scheduler, Predicate<KafkaRequest> isArriving, Requ
 
     @Override
     public void handle(KafkaRequest request) {
-        attempt(request, ShortWaits.MAX_WAIT_MS);
+        attempt(request, ShortWaits.MAX_WAIT_MS, new AtomicBoolean());
     }
 
-    private void attempt(KafkaRequest request, long leftMs) {
+    private void attempt(KafkaRequest request, long leftMs, AtomicBoolean isAbandoned) {
         boolean wasArriving = isArriving.test(request);
         next.handle(new DelegatingRequest(request) {
             @Override
@@ -36,7 +37,17 @@ record LoadRetries(Scheduler scheduler, Predicate<KafkaRequest> isArriving, Requ
                 if (leftMs > 0
                         && (errors.contains(Errors.COORDINATOR_LOAD_IN_PROGRESS)
                                 || (wasArriving && errors.contains(Errors.NOT_COORDINATOR)))) {
-                    scheduler.schedule(BACKOFF_MS, () -> retry(request, leftMs - BACKOFF_MS));
+                    if (leftMs == ShortWaits.MAX_WAIT_MS) {
+                        request.whenDisconnected(() -> isAbandoned.set(true));
+                    }
+                    afterBackoff(request, () -> {
+                        // An abandoned commit could overwrite a later one from the client's next connection.
+                        if (isAbandoned.get()) {
+                            request.respond(response);
+                        } else {
+                            attempt(request, leftMs - BACKOFF_MS, isAbandoned);
+                        }
+                    });
                 } else {
                     request.respond(response);
                 }
@@ -44,11 +55,12 @@ record LoadRetries(Scheduler scheduler, Predicate<KafkaRequest> isArriving, Requ
         });
     }
 
-    private void retry(KafkaRequest request, long leftMs) {
-        CompletableFuture.runAsync(() -> attempt(request, leftMs), request::runOnEventLoop)
-                .exceptionally(error -> {
+    private void afterBackoff(KafkaRequest request, Runnable retry) {
+        scheduler.schedule(
+                BACKOFF_MS,
+                () -> CompletableFuture.runAsync(retry, request::runOnEventLoop).exceptionally(error -> {
                     AsyncResponses.fail(request, error);
                     return null;
-                });
+                }));
     }
 }

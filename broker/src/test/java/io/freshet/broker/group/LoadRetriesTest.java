@@ -20,6 +20,7 @@ class LoadRetriesTest {
     private final List<Errors> responses = new ArrayList<>();
     private Errors result = Errors.NOT_COORDINATOR;
     private boolean isArriving;
+    private final List<Runnable> onDisconnect = new ArrayList<>();
 
     @Test
     void aRequestWaitsForThePartitionAndTheLoad() {
@@ -51,6 +52,18 @@ class LoadRetriesTest {
         assertThat(scheduler.taskCount()).isZero();
     }
 
+    @Test
+    void aRequestOfAClosedConnectionIsNotRetried() {
+        result = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        join();
+        advance(1_000);
+        assertThat(onDisconnect).hasSize(1);
+        onDisconnect.forEach(Runnable::run);
+        result = Errors.NONE;
+        advance(1_000);
+        assertThat(responses).containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
     private void advance(long ms) {
         for (long left = ms; left > 0; left -= LoadRetries.BACKOFF_MS) {
             scheduler.advance(LoadRetries.BACKOFF_MS);
@@ -64,6 +77,11 @@ class LoadRetriesTest {
                         request -> isArriving,
                         request -> request.respond(body.getErrorResponse(result.exception())))
                 .handle(new DelegatingRequest(new FakeRequest(body)) {
+                    @Override
+                    public void whenDisconnected(Runnable action) {
+                        onDisconnect.add(action);
+                    }
+
                     @Override
                     public void respond(AbstractResponse response) {
                         responses.addAll(response.errorCounts().keySet());
