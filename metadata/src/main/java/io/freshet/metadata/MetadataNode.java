@@ -99,6 +99,11 @@ public interface MetadataNode extends AutoCloseable {
         return new CompletableFuture<>();
     }
 
+    /** The node that was the active controller until its process seemed to end a few seconds ago; -1 if there is none. */
+    default int lostControllerId() {
+        return -1;
+    }
+
     /** The cluster id that this node's directory was formatted with. */
     String clusterId();
 

@@ -332,6 +332,11 @@ public final class QuorumNode implements MetadataNode {
                 : Optional.empty();
     }
 
+    @Override
+    public int lostControllerId() {
+        return log.lostLeaderId();
+    }
+
     /** Grows while this node downloads a snapshot, loads one, or applies the log. From any thread. */
     public long progress() {
         return log.snapshotChunksFetched() + state.batchesRead();

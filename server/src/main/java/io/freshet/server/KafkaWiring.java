@@ -332,6 +332,7 @@ final class KafkaWiring {
         AdvertisedLeaders leaders = new AdvertisedLeaders(
                 config.nodeId(),
                 (image, brokerId) -> Failover.automaticTopics(image, metadata.manifests(), brokerId),
+                metadata::lostControllerId,
                 runtime.scheduler());
         metadata.addListener(leaders);
         return leaders;

@@ -8,7 +8,6 @@ import io.freshet.broker.api.Permissions;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,19 +59,9 @@ final class MetadataHandler implements RequestHandler {
     public void handle(KafkaRequest request) {
         MetadataRequest body = (MetadataRequest) request.body();
         checkNamesAndIds(body, request.header().apiVersion());
-        leaders.afterFailover(
-                request, failedLeaders(body, leaders.view()), () -> respond(request, body, leaders.view()));
-    }
-
-    private List<Integer> failedLeaders(MetadataRequest body, View view) {
-        if (view.failed().isEmpty()) {
-            return List.of();
-        }
-        Set<String> wanted = wantedTopics(view.cache(), body, new ArrayList<>());
-        return view.failed().values().stream()
-                .filter(leader -> !Collections.disjoint(leader.topics(), wanted))
-                .map(leader -> leader.broker().id())
-                .toList();
+        List<Integer> failing =
+                leaders.failingLeaders(() -> wantedTopics(leaders.view().cache(), body, new ArrayList<>()));
+        leaders.afterFailover(request, failing, () -> respond(request, body, leaders.view()));
     }
 
     private void respond(KafkaRequest request, MetadataRequest body, View view) {

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
@@ -32,6 +34,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
 
     private final int nodeId;
     private final FailoverRule rule;
+    private final IntSupplier lostControllerId;
     private final Scheduler scheduler;
     private final ShortWaits waits;
 
@@ -82,9 +85,11 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
         }
     }
 
-    public AdvertisedLeaders(int nodeId, FailoverRule rule, Scheduler scheduler) {
+    /** @param lostControllerId see {@link MetadataNode#lostControllerId} */
+    public AdvertisedLeaders(int nodeId, FailoverRule rule, IntSupplier lostControllerId, Scheduler scheduler) {
         this.nodeId = nodeId;
         this.rule = rule;
+        this.lostControllerId = lostControllerId;
         this.scheduler = scheduler;
         this.waits = new ShortWaits(scheduler);
         this.view = new View(cacheOf(nodeId, MetadataImage.EMPTY), Map.of());
@@ -92,6 +97,37 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
 
     public View view() {
         return view;
+    }
+
+    /** Whether the broker fails over, or will as soon as a new controller can fence it. */
+    public boolean isFailing(int brokerId) {
+        View now = view;
+        return now.failed.containsKey(brokerId)
+                || (brokerId == lostControllerId.getAsInt() && now.cache.hasAliveBroker(brokerId));
+    }
+
+    /** The failing brokers that lead a partition of the topics, which are computed only if a broker is failing. */
+    public List<Integer> failingLeaders(Supplier<Set<String>> topics) {
+        View now = view;
+        int lostId = lostControllerId.getAsInt();
+        boolean awaitsFencing = now.cache.hasAliveBroker(lostId);
+        if (now.failed.isEmpty() && !awaitsFencing) {
+            return List.of();
+        }
+        Set<String> names = topics.get();
+        List<Integer> ids = new ArrayList<>(now.failed.keySet());
+        ids.removeIf(id -> names.stream().noneMatch(name -> now.isFailingOver(name, id)));
+        if (awaitsFencing
+                && names.stream()
+                        .map(now.cache.currentImage().topics()::getTopic)
+                        .anyMatch(topic -> topic != null && leads(lostId, topic))) {
+            ids.add(lostId);
+        }
+        return ids;
+    }
+
+    private static boolean leads(int brokerId, TopicImage topic) {
+        return topic.partitions().values().stream().anyMatch(partition -> partition.leader == brokerId);
     }
 
     /**
@@ -107,7 +143,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
         if (brokerIds.isEmpty()) {
             respond.run();
         } else {
-            waits.postpone(request, () -> brokerIds.stream().anyMatch(view.failed::containsKey), respond);
+            waits.postpone(request, () -> brokerIds.stream().anyMatch(this::isFailing), respond);
         }
     }
 
@@ -154,8 +190,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
             Predicate<TopicImage> failsOver = rule.of(image, id);
             Set<String> topics = new HashSet<>();
             for (TopicImage topic : image.topics().topicsById().values()) {
-                if (topic.partitions().values().stream().anyMatch(partition -> partition.leader == id)
-                        && failsOver.test(topic)) {
+                if (leads(id, topic) && failsOver.test(topic)) {
                     topics.add(topic.name());
                 }
             }

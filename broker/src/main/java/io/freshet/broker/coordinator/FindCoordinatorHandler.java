@@ -56,7 +56,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
         List<Coordinator> found = findAll(request);
         List<Integer> failed = found.stream()
                 .map(Coordinator::nodeId)
-                .filter(leaders.view().failed()::containsKey)
+                .filter(leaders::isFailing)
                 .distinct()
                 .toList();
         leaders.afterFailover(request, failed, () -> respond(request, failed.isEmpty() ? found : findAll(request)));

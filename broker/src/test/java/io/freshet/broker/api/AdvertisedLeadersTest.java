@@ -63,6 +63,24 @@ class AdvertisedLeadersTest {
     }
 
     @Test
+    void requestsWaitForALostControllerBeforeItIsFenced() {
+        broker.cluster.createTopic("healthy", 1);
+        register(6, false);
+        broker.lostControllerId = 2;
+        assertLeader(metadata("healthy"), 1, 1, 2);
+        FakeRequest metadata = metadata("t");
+        FakeRequest coordinator = findCoordinator();
+        broker.scheduler.advance(1_000);
+        register(6, true);
+        broker.scheduler.advance(1_000);
+        move("t", 1);
+        move(OFFSETS, 1);
+        broker.scheduler.advance(ShortWaits.POLL_MS);
+        assertLeader(metadata, 1, 1);
+        assertThat(coordinatorId(coordinator)).isEqualTo(1);
+    }
+
+    @Test
     void aSlowFailoverListsTheOldLeaderAndAStuckOneIsOffline() {
         FakeRequest metadata = metadata("t");
         FakeRequest coordinator = findCoordinator();

@@ -88,6 +88,7 @@ public final class ControlFixture implements AutoCloseable {
     public final TransactionCoordination transactions;
     public final ShareCoordination shares;
     public final ManualScheduler scheduler = new ManualScheduler();
+    public volatile int lostControllerId = -1;
     /** Receives the requests to other brokers. */
     public volatile BrokerRequests peers =
             (to, request) -> CompletableFuture.failedFuture(new AssertionError("there is no broker " + to));
@@ -165,7 +166,10 @@ public final class ControlFixture implements AutoCloseable {
         DelegationTokens tokens = new DelegationTokens(configs.values(), Clock.system());
         this.cluster.addListener(tokens);
         AdvertisedLeaders leaders = new AdvertisedLeaders(
-                NODE_ID, (image, brokerId) -> topic -> !topic.name().equals(BLOCK_TOPIC), scheduler);
+                NODE_ID,
+                (image, brokerId) -> topic -> !topic.name().equals(BLOCK_TOPIC),
+                () -> lostControllerId,
+                scheduler);
         this.cluster.addListener(leaders);
         ControlApis.register(
                 router,

@@ -50,6 +50,10 @@ final class LeaderContactChannel implements NetworkChannel {
         return leaderHighWatermark;
     }
 
+    int lostLeaderId() {
+        return loss.lostLeaderId(clock.nanoTime());
+    }
+
     /** The number of successful FetchSnapshot responses. */
     long snapshotChunksFetched() {
         return snapshotChunks.get();

@@ -26,6 +26,9 @@ final class LeaderLoss {
     /** The first round fails if the voter whose turn completes the majority has a shorter log. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Enough for an election and the fencing of the leader's broker. */
+    private static final long LOST_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final int nodeId;
     private final long requestTimeoutNs;
     private final Supplier<Set<Integer>> voterIds;
@@ -33,6 +36,8 @@ final class LeaderLoss {
 
     private @Nullable Contact contact;
     private @Nullable Long dueNs;
+    /** The last contact with the leader whose connection was closed. */
+    private volatile @Nullable Contact lost;
 
     private record Contact(int leaderId, int leaderEpoch, long atNs) {}
 
@@ -50,6 +55,15 @@ final class LeaderLoss {
     synchronized void onFetched(int leaderId, int leaderEpoch, long nowNs) {
         contact = new Contact(leaderId, leaderEpoch, nowNs);
         dueNs = null;
+        if (lostLeaderId(nowNs) == leaderId) {
+            lost = null;
+        }
+    }
+
+    /** The leader whose connection was closed a moment ago, even if it has a successor; -1 if there is none. */
+    int lostLeaderId(long nowNs) {
+        Contact last = lost;
+        return last != null && nowNs - last.atNs < LOST_NS ? last.leaderId : -1;
     }
 
     /** A fetch got no response. That is ignored if it may have timed out, because the leader could be paused. */
@@ -59,6 +73,7 @@ final class LeaderLoss {
             return;
         }
         if (dueNs == null) {
+            lost = last;
             dueNs = nowNs + MIN_FAILING_NS;
         } else if (nowNs - dueNs >= 0) {
             dueNs = nowNs + RETRY_NS;

@@ -68,6 +68,11 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return OptionalLong.empty();
     }
 
+    /** The leader whose connection to this follower was closed in the last few seconds; -1 if there is none. From any thread. */
+    default int lostLeaderId() {
+        return -1;
+    }
+
     /** The high watermark that a leader last reported to this follower; {@link Long#MAX_VALUE} if it is unknown. */
     default long leaderHighWatermark() {
         return Long.MAX_VALUE;

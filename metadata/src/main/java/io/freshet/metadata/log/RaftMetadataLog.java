@@ -212,6 +212,11 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     @Override
+    public int lostLeaderId() {
+        return channel.lostLeaderId();
+    }
+
+    @Override
     public long leaderHighWatermark() {
         return channel.leaderHighWatermark();
     }

@@ -43,6 +43,18 @@ class LeaderLossTest {
         assertThat(resignations).isEmpty();
     }
 
+    @Test
+    void aLeaderIsLostUntilItRespondsOrSomeSecondsHavePassed() {
+        fetchThenFail(0, 400);
+        assertThat(loss.lostLeaderId(400_000_000)).isEqualTo(1);
+        fetchThenFail(500);
+        assertThat(loss.lostLeaderId(500_000_000)).isEqualTo(-1);
+        fetchThenFail(600, 700);
+        loss.onFetched(2, 8, 900_000_000);
+        assertThat(loss.lostLeaderId(900_000_000)).isEqualTo(1);
+        assertThat(loss.lostLeaderId(6_000_000_000L)).isEqualTo(-1);
+    }
+
     private void fetchThenFail(long fetchedAtMs, long... failedAtMs) {
         loss.onFetched(1, 7, fetchedAtMs * 1_000_000);
         for (long atMs : failedAtMs) {
