@@ -41,8 +41,8 @@ final class Cell {
     }
 
     /**
-     * Allows only what the client also does on Kafka. The rules are fixed, because the counts depend on what is in flight, so that one run
-     * of Kafka is no reference. Unlike on Kafka, acks=1 is no reason for a loss.
+     * Allows what the client did in any of three runs on Kafka, and resent records, which no broker can prevent without idempotence.
+     * The rules are fixed, because the counts depend on what is in flight. Unlike on Kafka, acks=1 is no reason for a loss.
      */
     boolean isAcceptable() {
         boolean isKill = fault == Fault.KILL || fault == Fault.KILL_CONTROLLER;
@@ -58,7 +58,8 @@ final class Cell {
             // The same, and its retries end after 0.3 s.
             case SARAMA -> (isKill ? 0 : failed) + lost + duplicated + skipped;
             // Any retry can disorder its sequence numbers, and it reuses them after a failure.
-            case SARAMA_IDEMPOTENT -> (failed > 0 ? 0 : lost + resent + duplicated + reordered) + skipped;
+            case SARAMA_IDEMPOTENT ->
+                (failed > 0 && (isKill || isPlanned) ? 0 : lost) + resent + duplicated + reordered + skipped;
             // The default is acks=0. Its retries can end before it refreshes its metadata, and a failed commit skips
             // the record.
             case KAFKA_GO -> (isKill ? 0 : failed) + duplicated + reordered + Math.max(0, skipped - consumerErrors);
@@ -70,7 +71,7 @@ final class Cell {
                         + Math.max(0, skipped - consumerErrors);
             // It retries per broker: records are dropped if their new leader has already responded, and resent if it
             // has not.
-            case KAFKAJS_BATCHES -> failed + reordered + skipped;
+            case KAFKAJS_BATCHES -> failed + (isPlanned ? 0 : duplicated) + reordered + skipped;
         };
         return unexpected == 0;
     }

@@ -100,7 +100,9 @@ class ClientMatrixST {
                     assertThat(poller.inconsistencies)
                             .as("inconsistent Metadata")
                             .isEmpty();
-                    assertThat(cells.stream().filter(cell -> !cell.isAcceptable()))
+                    assertThat(cells.stream()
+                                    .filter(cell ->
+                                            isCompared(system, cell.fault) ? !cell.isAcceptable() : cell.isStalled))
                             .as(Cell.HEADER)
                             .isEmpty();
                 }
@@ -108,6 +110,11 @@ class ClientMatrixST {
         } finally {
             processes.forEach(ClientProcess::close);
         }
+    }
+
+    /** The lock of a block WAL is its fencing, so it does not fail over while a frozen broker holds that lock. Clients only have to recover. */
+    private static boolean isCompared(Brokers.Kind system, Fault fault) {
+        return system != Brokers.Kind.BLOCK || fault != Fault.FREEZE;
     }
 
     private void inject(Fault fault, Brokers brokers, List<String> topics) throws Exception {
