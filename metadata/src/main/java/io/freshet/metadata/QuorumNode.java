@@ -300,8 +300,8 @@ public final class QuorumNode implements MetadataNode {
     }
 
     /** Lets this node revoke the sessions of brokers whose processes are gone; see {@link #onDisconnect}. From any thread. */
-    public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes) {
-        onMetadataThread(() -> local.maintenance().revokeSessions(probes, revokedSessions));
+    public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes, boolean blockWalsFailOver) {
+        onMetadataThread(() -> local.maintenance().revokeSessions(probes, blockWalsFailOver, revokedSessions));
     }
 
     /** A connection that carried heartbeats of this registration was closed. From any thread. */

@@ -331,7 +331,9 @@ final class KafkaWiring {
     private AdvertisedLeaders advertisedLeaders(MetadataNode metadata) {
         AdvertisedLeaders leaders = new AdvertisedLeaders(
                 config.nodeId(),
-                (image, brokerId) -> Failover.automaticTopics(image, metadata.manifests(), brokerId),
+                (image, brokerId) -> config.walPathOf(brokerId).isPresent()
+                        ? topic -> true
+                        : Failover.automaticTopics(image, metadata.manifests(), brokerId),
                 metadata::lostControllerId,
                 runtime.scheduler());
         metadata.addListener(leaders);

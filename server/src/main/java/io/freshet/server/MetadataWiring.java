@@ -183,7 +183,9 @@ public final class MetadataWiring {
             if (config.kafka().getBoolean(FreshetKeys.BROKER_SESSION_REVOCATION_ENABLE)) {
                 SocketProbes probes = new SocketProbes(
                         config.kafka().interBrokerListenerName().value());
-                node.revokeSessions(opened.add("broker probes", probes)::of);
+                node.revokeSessions(
+                        opened.add("broker probes", probes)::of,
+                        config.walPathOf(config.nodeId()).isPresent());
             }
         }
         opened.add(

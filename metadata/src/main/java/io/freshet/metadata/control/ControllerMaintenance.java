@@ -78,8 +78,9 @@ public final class ControllerMaintenance {
     }
 
     /** From now on, the sessions of brokers whose processes are gone are revoked, and counted in {@code revoked}. Those of starved brokers last longer. */
-    public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes, Counter revoked) {
-        revocations = new Revocations(queue, sessions, clock, probes, revoked);
+    public void revokeSessions(
+            Function<BrokerRegistration, ListenerProbe> probes, boolean blockWalsFailOver, Counter revoked) {
+        revocations = new Revocations(queue, sessions, clock, probes, blockWalsFailOver, revoked);
         grace = new SessionGrace(sessions, sessionTimeoutMs, probes);
     }
 

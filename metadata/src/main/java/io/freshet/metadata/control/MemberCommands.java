@@ -88,8 +88,10 @@ final class MemberCommands {
      *
      * <p>Nothing is revoked while the cluster has a link: a leader acknowledges the writes that it forwards without its WAL, so only its
      * lease stops it.
+     *
+     * @param blockWalsFailOver their takeover waits for the expiry, but clients wait for it only once the broker is fenced
      */
-    static Decision<Boolean> revoke(Speculation state, int brokerId, long brokerEpoch) {
+    static Decision<Boolean> revoke(Speculation state, int brokerId, long brokerEpoch, boolean blockWalsFailOver) {
         BrokerRegistration known = state.image().cluster().broker(brokerId);
         if (known == null
                 || known.epoch() != brokerEpoch
@@ -98,7 +100,8 @@ final class MemberCommands {
                 || FreshetVersion.of(state.image()) < FreshetVersion.REVOCATION
                 || state.links().size() > 0
                 || !mayRevokeAnother(state)
-                || FailoverPlanner.without(state, brokerId).plan().isEmpty()) {
+                || (!blockWalsFailOver
+                        && FailoverPlanner.without(state, brokerId).plan().isEmpty())) {
             return Decision.of(List.of(), false);
         }
         return Decision.of(

@@ -35,6 +35,7 @@ final class Revocations {
     private final BrokerSessions sessions;
     private final Clock clock;
     private final Function<BrokerRegistration, ListenerProbe> probes;
+    private final boolean blockWalsFailOver;
     private final Counter revoked;
     private final Map<Integer, Watch> watches = new HashMap<>();
 
@@ -49,11 +50,13 @@ final class Revocations {
             BrokerSessions sessions,
             Clock clock,
             Function<BrokerRegistration, ListenerProbe> probes,
+            boolean blockWalsFailOver,
             Counter revoked) {
         this.queue = queue;
         this.sessions = sessions;
         this.clock = clock;
         this.probes = probes;
+        this.blockWalsFailOver = blockWalsFailOver;
         this.revoked = revoked;
     }
 
@@ -198,7 +201,8 @@ final class Revocations {
         watch.isRevoking = true;
         sessions.suspendDuring(
                         watch.brokerId,
-                        () -> queue.submit(now -> MemberCommands.revoke(now, watch.brokerId, watch.brokerEpoch)))
+                        () -> queue.submit(now ->
+                                MemberCommands.revoke(now, watch.brokerId, watch.brokerEpoch, blockWalsFailOver)))
                 .whenComplete((isRevoked, error) -> {
                     watch.isRevoking = false;
                     if (error == null && isRevoked) {

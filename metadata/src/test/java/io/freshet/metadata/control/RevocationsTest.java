@@ -54,6 +54,7 @@ class RevocationsTest implements Clock {
     private final Map<Integer, BrokerHeartbeat> running = new HashMap<>();
     private final Counter revoked = new SimpleMeterRegistry().counter("revoked");
     private CompletableFuture<Result> listener = CompletableFuture.completedFuture(Result.ACCEPTED);
+    private boolean blockWalsFailOver;
     private int probes;
     private long nowMs;
     private BrokerHeartbeat victim = new BrokerHeartbeat(VICTIM, 0, 0, true, false);
@@ -106,6 +107,7 @@ class RevocationsTest implements Clock {
                             probes++;
                             return listener;
                         },
+                        blockWalsFailOver,
                         revoked);
         join(HeldLog.NODE_ID, "s3");
     }
@@ -323,6 +325,17 @@ class RevocationsTest implements Clock {
         kill();
 
         assertThat(member().hasEnded()).isFalse();
+    }
+
+    @Test
+    void aBrokerWhoseBlockWalFailsOverIsFencedAtOnceButKeepsItsPartitions() {
+        blockWalsFailOver = true;
+        startWithVictim("block");
+        kill();
+
+        assertThat(member().isRevoked()).isTrue();
+        assertThat(member().isLapsed()).isFalse();
+        assertThat(leader("orders")).isEqualTo(VICTIM);
     }
 
     @Test

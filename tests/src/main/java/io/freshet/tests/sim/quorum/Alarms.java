@@ -37,7 +37,7 @@ final class Alarms {
 
     void onStart(NodeRun run) {
         if (isEnabled) {
-            run.quorum().revokeSessions(broker -> probe(run, broker.id()));
+            run.quorum().revokeSessions(broker -> probe(run, broker.id()), false);
         }
     }
 
