@@ -119,6 +119,7 @@ class ClientMatrixST {
 
     private void inject(Fault fault, Brokers brokers, List<String> topics) throws Exception {
         if (!brokers.nodes.stream().allMatch(ServerProcess::isAlive)) {
+            begin(Fault.MOVE); // partitions return to the broker, which Kafka does only after five minutes
             brokers.startAll();
             awaitRecovery();
         }

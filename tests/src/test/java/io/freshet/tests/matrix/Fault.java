@@ -8,7 +8,7 @@ enum Fault {
     /** Partitions and groups get other leaders. */
     MOVE,
     ROLLING_RESTART,
-    /** SIGKILL, and a restart when the clients have recovered. */
+    /** SIGKILL, until the clients have recovered. */
     KILL,
     /** The same for the node that is also the active controller. */
     KILL_CONTROLLER,
