@@ -212,6 +212,7 @@ class CatalogDialectsTest {
         start(CatalogDialect.NESSIE, Map.of());
         publishOne();
         compactAndExpire(ORDERS);
+        ExternalRestServer.storeMetadata(warehouse.load(ORDERS));
         long before = files();
 
         assertThat(MAINTENANCE.run(warehouse.load(ORDERS), Set.of()).orphans()).isZero();
@@ -323,6 +324,16 @@ class CatalogDialectsTest {
             assertThat(create(configured, "sales.lines").location())
                     .startsWith("file://" + store + "/lake/kafka/sales/lines-");
         }
+    }
+
+    @Test
+    void aTableGetsAUniqueDirectoryInItsNamespaceUnlessTheCatalogRejectsIt() throws IOException {
+        start(CatalogDialect.STANDARD, Map.of());
+        server.tables.createNamespace(Namespace.of("free"), Map.of("location", "file://" + store + "/lake/free"));
+        server.tables.createNamespace(Namespace.of("fixed"), Map.of("location", "file://" + store + "/managed"));
+
+        assertThat(create(warehouse, "free.lines").location()).startsWith("file://" + store + "/lake/free/lines-");
+        assertThat(create(warehouse, "fixed.lines").location()).endsWith("/fixed/lines");
     }
 
     private static Table create(Warehouse warehouse, String name) {

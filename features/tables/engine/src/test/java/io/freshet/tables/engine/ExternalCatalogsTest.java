@@ -120,6 +120,7 @@ class ExternalCatalogsTest {
         try (Warehouse warehouse =
                 open(Kind.jdbc, "jdbc:sqlite:" + directory.resolve("catalog.db"), Authentication.none, "")) {
             publishAndCheck(warehouse);
+            assertThat(warehouse.open(PublishedTopic.NAME).location()).startsWith(address + "/tables/topics/orders-");
         }
         assertThatThrownBy(() -> open(Kind.jdbc, "jdbc:db2:there", Authentication.none, "user:" + SECRET))
                 .hasMessageContainingAll("JDBC driver JAR", "to lib/table")

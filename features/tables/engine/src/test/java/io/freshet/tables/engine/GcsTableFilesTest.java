@@ -59,6 +59,7 @@ class GcsTableFilesTest {
         try (Warehouse warehouse = catalog.open(Map.of())) {
             orders.publish(warehouse);
             Table table = orders.table(warehouse);
+            ExternalRestServer.storeMetadata(table);
             String orphan = table.location() + "/data/city=S%C3%A3o+Paulo%2FSP/uncommitted.parquet";
             table.io().newOutputFile(orphan).create().close();
 

@@ -59,6 +59,7 @@ class S3TableFilesTest {
             orders.publish(warehouse);
             Table table = orders.table(warehouse);
             assertThat(table.location()).isEqualTo("s3://lake/topics/orders");
+            ExternalRestServer.storeMetadata(table);
             InputFile orphan = write(table);
             InputFile neighbor = write(
                     warehouse.openOrCreate(TableName.parse("topics.orders_v2"), ColumnFormat.raw, ColumnFormat.raw));

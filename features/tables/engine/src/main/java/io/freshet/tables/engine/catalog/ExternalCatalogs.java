@@ -63,6 +63,7 @@ public final class ExternalCatalogs {
         properties.put("uri", outer.uri());
         properties.put("warehouse", location);
         properties.put("jdbc.schema-version", "V1");
+        properties.put("unique-table-location", "true"); // a renamed table keeps its directory
         if (outer.uri().startsWith("jdbc:sqlite:")) {
             properties.put("jdbc.busy_timeout", "30000");
         } else if (outer.uri().startsWith("jdbc:postgresql:")) {

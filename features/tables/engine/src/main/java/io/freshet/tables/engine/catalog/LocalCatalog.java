@@ -28,6 +28,8 @@ final class LocalCatalog {
                 LocalFiles.location(directory),
                 "jdbc.schema-version",
                 "V1",
+                "unique-table-location",
+                "true",
                 "jdbc.busy_timeout",
                 BUSY_TIMEOUT_MS);
         for (int attempt = 1; ; attempt++) {

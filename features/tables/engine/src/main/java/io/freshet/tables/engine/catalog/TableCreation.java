@@ -20,6 +20,8 @@ import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.SupportsNamespaces;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.exceptions.ForbiddenException;
+import org.apache.iceberg.rest.RESTCatalog;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
@@ -78,9 +80,21 @@ record TableCreation(CatalogDialect dialect, String location) {
             builder.withProperty(ColumnRules.NAMES_PROPERTY, "lowercase");
         }
         Optional<String> directory = directory(namespaces, name);
-        // The suffix keeps a new table out of the directory of a dropped or renamed one.
-        directory.ifPresent(parent -> builder.withLocation(parent.replaceFirst("/+$", "") + "/" + name.name() + "-"
-                + Randomness.secure().nextUuid().toString().substring(0, 8)));
+        directory.ifPresent(parent -> builder.withLocation(uniqueLocation(parent, name)));
+        if (directory.isEmpty() && dialect == CatalogDialect.STANDARD && catalog instanceof RESTCatalog) {
+            try {
+                Optional<String> parent = namespaceLocation(namespaces, name);
+                if (parent.isPresent()) {
+                    return builder.withLocation(uniqueLocation(parent.get(), name))
+                            .create();
+                }
+            } catch (BadRequestException
+                    | IllegalArgumentException
+                    | ForbiddenException
+                    | UnsupportedOperationException e) {
+                builder.withLocation(null); // the catalog does not let clients choose
+            }
+        }
         try {
             return builder.create();
         } catch (BadRequestException | IllegalArgumentException e) {
@@ -96,6 +110,12 @@ record TableCreation(CatalogDialect dialect, String location) {
         }
     }
 
+    /** The suffix keeps a new table out of the directory of a dropped or renamed one. */
+    private static String uniqueLocation(String parent, TableIdentifier name) {
+        return parent.replaceFirst("/+$", "") + "/" + name.name() + "-"
+                + Randomness.secure().nextUuid().toString().substring(0, 8);
+    }
+
     private boolean expiresSnapshots() {
         TableTraits traits = TableTraits.of(dialect.traits());
         return traits.hasHistory() && !traits.isSelfMaintained();
@@ -105,9 +125,10 @@ record TableCreation(CatalogDialect dialect, String location) {
         if (!location.isEmpty()) {
             return Optional.of(location.replaceFirst("/+$", "") + "/" + name.namespace());
         }
-        if (dialect != CatalogDialect.GLUE) {
-            return Optional.empty();
-        }
+        return dialect == CatalogDialect.GLUE ? namespaceLocation(namespaces, name) : Optional.empty();
+    }
+
+    private static Optional<String> namespaceLocation(SupportsNamespaces namespaces, TableIdentifier name) {
         Map<String, String> database = namespaces.loadNamespaceMetadata(name.namespace());
         return Stream.of("location", "locationUri")
                 .map(key -> database.getOrDefault(key, "").strip())

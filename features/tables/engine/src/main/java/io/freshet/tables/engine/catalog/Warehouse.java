@@ -343,7 +343,7 @@ public final class Warehouse implements AutoCloseable {
         }
     }
 
-    /** Deletes a table and the contents of its directory. Returns false if the table does not exist. */
+    /** Deletes a table and its files. Returns false if the table does not exist. */
     public boolean drop(TableName name) {
         Optional<Table> table = find(name);
         if (table.isEmpty()) {
@@ -356,12 +356,14 @@ public final class Warehouse implements AutoCloseable {
         TableFiles.requireExclusive(table.get());
         catalog.dropTable(stored(name.identifier()), isPurgedByCatalog);
         if (!isPurgedByCatalog && traits.canDeleteFiles()) {
-            CatalogUtil.deleteFiles(
-                    table.get().io(),
-                    TableFiles.list(table.get()).stream()
-                            .map(FileInfo::location)
-                            .toList(),
-                    "table");
+            Table dropped = table.get();
+            TableFiles.listOwned(dropped)
+                    .ifPresentOrElse(
+                            files -> CatalogUtil.deleteFiles(
+                                    dropped.io(),
+                                    files.stream().map(FileInfo::location).toList(),
+                                    "table"),
+                            () -> CatalogUtil.dropTableData(dropped.io(), TopicBinding.metadata(dropped)));
         }
         return true;
     }

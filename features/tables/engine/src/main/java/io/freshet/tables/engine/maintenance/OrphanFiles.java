@@ -7,6 +7,7 @@ import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.store.TableFiles;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -42,14 +43,14 @@ final class OrphanFiles {
     /**
      * Deletes orphans older than {@code beforeMs}. Newer files may belong to a commit in progress.
      *
-     * @return the number of deleted files; 0 if the store cannot list files
+     * @return the number of deleted files; 0 if the store cannot list files, or if they may belong to another table
      */
     int delete(long beforeMs) {
 
         // First the list, then what is known: a file that is committed in between is known then.
         Set<String> old = new HashSet<>();
         try {
-            for (FileInfo file : TableFiles.list(table)) {
+            for (FileInfo file : TableFiles.listOwned(table).orElse(List.of())) {
                 if (file.createdAtMillis() < beforeMs) {
                     old.add(file.location());
                 }

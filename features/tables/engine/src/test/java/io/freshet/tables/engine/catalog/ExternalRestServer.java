@@ -122,6 +122,12 @@ public final class ExternalRestServer implements AutoCloseable {
                 + (dialect == CatalogDialect.DATABRICKS ? "/api/2.1/unity-catalog/iceberg-rest" : "/api");
     }
 
+    /** Writes the current metadata file to the table's store, as a real catalog does. This one keeps it in memory. */
+    public static void storeMetadata(Table table) {
+        TableMetadata metadata = TopicBinding.metadata(table);
+        TableMetadataParser.overwrite(metadata, table.io().newOutputFile(metadata.metadataFileLocation()));
+    }
+
     void requireTokens() {
         validTokens = ConcurrentHashMap.newKeySet();
     }
@@ -235,6 +241,9 @@ public final class ExternalRestServer implements AutoCloseable {
     private LoadTableResponse create(Namespace namespace, CreateTableRequest request) {
         checked(request.name());
         require(dialect != CatalogDialect.GLUE || request.location() != null, "Location information cannot be null");
+        require(
+                request.location() == null || !request.location().contains("/managed/"),
+                "The location is managed by the catalog");
         require(
                 dialect != CatalogDialect.DATABRICKS
                         || TypeUtil.indexById(request.schema().asStruct()).values().stream()
