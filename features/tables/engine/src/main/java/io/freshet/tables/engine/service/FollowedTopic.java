@@ -58,6 +58,7 @@ final class FollowedTopic implements AutoCloseable {
     private volatile boolean isStopped;
     private volatile boolean isIsolated;
     private volatile boolean holdsIsolation;
+    private volatile boolean isRoundRequested;
 
     /** Last stable offsets up to which the table is known to be complete; empty unless the latest round has caught up. */
     private volatile Map<Integer, Long> publishedOffsets = Map.of();
@@ -142,6 +143,15 @@ final class FollowedTopic implements AutoCloseable {
         return isIdle;
     }
 
+    /** Reports that the table or its index may have changed, so that it needs a round even without new records. */
+    void requestRound() {
+        isRoundRequested = true;
+    }
+
+    boolean isRoundRequested() {
+        return isRoundRequested;
+    }
+
     /** The delay after a skipped round. */
     long idlePauseMs() {
         return Math.max(MIN_PAUSE_MS, lag.toMillis() / 2);
@@ -156,6 +166,7 @@ final class FollowedTopic implements AutoCloseable {
     long round(RoundQueue.Slot slot, BooleanSupplier doOthersWait, Map<Integer, Long> stableOffsets) {
         Map<Integer, Long> covered = stableOffsets.isEmpty() ? publishedOffsets : stableOffsets;
         publishedOffsets = Map.of();
+        isRoundRequested = false;
         long beganNs = parts.clock.nanoTime();
         // A table that occupies the isolated writer for long is probably the cause, so the others need not wait for it.
         holdsIsolation = isIsolated && parts.isolation.tryAcquire();

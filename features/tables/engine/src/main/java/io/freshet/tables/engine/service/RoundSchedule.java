@@ -13,9 +13,15 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param failing for tables that keep failing, so that any number of them delays no other table
  * @param isolated for tables that may have caused an OutOfMemoryError
+ * @param isCatalogExternal if true, idle tables skip rounds even if a slot is free, because catalog requests may be billed
  */
 record RoundSchedule(
-        RoundQueue healthy, RoundQueue failing, RoundQueue isolated, TableCluster cluster, Scheduler scheduler) {
+        RoundQueue healthy,
+        RoundQueue failing,
+        RoundQueue isolated,
+        TableCluster cluster,
+        Scheduler scheduler,
+        boolean isCatalogExternal) {
     /** A round lets rounds with a shorter lag target pass for at most this fraction of its own. */
     private static final int DELAY_DIVISOR = 4;
 
@@ -26,7 +32,8 @@ record RoundSchedule(
             return;
         }
         RoundQueue queue = topic.isIsolated() ? isolated : topic.health().isFailing() ? failing : healthy;
-        if (queue != healthy || queue.canStartNow()) {
+        boolean runsIfIdle = !isCatalogExternal || topic.isRoundRequested();
+        if (queue != healthy || (runsIfIdle && queue.canStartNow())) {
             enqueue(topic, queue, Map.of());
             return;
         }

@@ -5,6 +5,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.runtime.Threads;
 import io.freshet.schemas.formats.RegisteredSchema;
+import io.freshet.tables.api.CatalogOperation;
 import io.freshet.tables.api.IndexAction;
 import io.freshet.tables.api.IndexStatus;
 import io.freshet.tables.api.TableCluster;
@@ -56,6 +57,8 @@ final class TablePublishers implements TableService {
     private static final int MAX_TOPICS = 100_000;
     private static final int REQUEST_THREADS = 4;
     private static final int MAX_REQUESTS = 256;
+    private static final Set<CatalogOperation> TABLE_CHANGES =
+            Set.of(CatalogOperation.UPDATE_TABLE, CatalogOperation.DROP_TABLE, CatalogOperation.RENAME_TABLE);
 
     private static final Duration LAST_COMMITS = Duration.ofSeconds(8);
     private static final Duration LAST_RESPONSES = Duration.ofSeconds(2);
@@ -120,7 +123,13 @@ final class TablePublishers implements TableService {
         parts = new FollowedTopic.Parts(writer, isolatedWriter, new Semaphore(1), brokers, host.clock());
         RoundQueue failing = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         RoundQueue isolated = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
-        schedule = new RoundSchedule(healthy, failing, isolated, cluster, host.scheduler());
+        schedule = new RoundSchedule(
+                healthy,
+                failing,
+                isolated,
+                cluster,
+                host.scheduler(),
+                host.external().isPresent());
         lineage = host.lineage().map(settings -> new Lineage(settings, host, warehouse));
         inspector = new TableInspector(warehouse);
         indexRequests = new IndexRequests(this::onIndex, indexScans, host.clock());
@@ -263,12 +272,20 @@ final class TablePublishers implements TableService {
 
     private IndexStatus onIndex(TopicTable topic, IndexAction action) {
         useOwnLibraries();
-        return parts.writer().index(topic, action);
+        IndexStatus status = parts.writer().index(topic, action);
+        followed().stream().filter(known -> known.topic().equals(topic)).forEach(FollowedTopic::requestRound);
+        return status;
     }
 
     @Override
     public CompletableFuture<Reply> handle(Request request) {
-        return query(() -> rest.handle(request));
+        return query(() -> {
+            Reply reply = rest.handle(request);
+            if (TABLE_CHANGES.contains(request.operation())) {
+                followed().forEach(FollowedTopic::requestRound);
+            }
+            return reply;
+        });
     }
 
     private <T> CompletableFuture<T> query(Supplier<T> request) {

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -43,12 +44,7 @@ class ManyTablesTest {
     private final List<Runnable> started = new ArrayList<>();
     private final NavigableMap<Long, List<Runnable>> timers = new TreeMap<>();
     private final RoundQueue queue = new RoundQueue(started::add, SLOTS, SLOTS + 4, clock);
-    private final RoundSchedule schedule = new RoundSchedule(
-            queue,
-            new RoundQueue(started::add, 1, 1, clock),
-            new RoundQueue(started::add, 1, 1, clock),
-            brokers.of(1).cluster(),
-            this::schedule);
+    private RoundSchedule schedule = newSchedule(false);
     private final Map<String, Table> tables = new HashMap<>();
 
     ManyTablesTest() {
@@ -108,6 +104,16 @@ class ManyTablesTest {
         return () -> {};
     }
 
+    private RoundSchedule newSchedule(boolean isCatalogExternal) {
+        return new RoundSchedule(
+                queue,
+                new RoundQueue(started::add, 1, 1, clock),
+                new RoundQueue(started::add, 1, 1, clock),
+                brokers.of(1).cluster(),
+                this::schedule,
+                isCatalogExternal);
+    }
+
     private List<Table> add(int count, long lagMs, boolean isBusy) {
         return IntStream.range(0, count).mapToObj(i -> new Table(lagMs, isBusy)).toList();
     }
@@ -132,6 +138,37 @@ class ManyTablesTest {
 
     private static long maxGapMs(List<Table> tables) {
         return tables.stream().mapToLong(Table::gapMs).max().orElseThrow();
+    }
+
+    /** Every round loads the table from the catalog. */
+    @Test
+    void anIdleTableRarelyPollsAnExternalCatalog() {
+        schedule = newSchedule(true);
+        Table table = new Table(1_000, false);
+        AtomicInteger rounds = new AtomicInteger();
+        warmUp();
+        table.round = listener -> rounds.incrementAndGet();
+
+        run(60 * MINUTE_MS);
+
+        assertThat(rounds).hasValueBetween(4, 12);
+    }
+
+    @Test
+    void aChangeOrNewRecordsEndTheWaitOfAnIdleTable() {
+        schedule = newSchedule(true);
+        Table table = new Table(1_000, false);
+        AtomicInteger rounds = new AtomicInteger();
+        run(MINUTE_MS);
+        table.round = listener -> rounds.incrementAndGet();
+
+        table.followed.requestRound();
+        run(MINUTE_MS);
+        assertThat(rounds).hasValue(1);
+
+        table.isBusy = true;
+        run(1_000);
+        assertThat(rounds).hasValue(2);
     }
 
     /** A round for every table would take 150 seconds. */
