@@ -179,7 +179,8 @@ final class LazyTableService implements AutoCloseable {
                 writerSlots(config),
                 config.kafka().getInt(TableBrokerKeys.TABLE_WRITER_CPU_PERCENT),
                 new QuorumCatalogStore(context.metadata()),
-                CatalogKeys.of(config.kafka()),
+                CatalogKeys.of(config.kafka())
+                        .map(catalog -> catalog.forCluster(context.metadata().clusterId())),
                 lineage,
                 this::isWanted,
                 context.cluster().clientSettings(),

@@ -66,6 +66,8 @@ class ExternalCatalogsIT {
                                         .asInt())
                                 .isEqualTo(RECORDS));
                 assertThat(other.text("/iceberg/v1/namespaces/topics/tables")).contains("\"orders\"");
+                assertThat(other.text("/iceberg/v1/namespaces/topics/tables/orders"))
+                        .contains("freshet.cluster-id");
                 TableReport report = Tables.verify(
                         CatalogAddress.of(server.http()),
                         TableName.parse("topics.orders"),

@@ -28,6 +28,7 @@ public final class CatalogKeys {
     static final String CREDENTIAL = "table.catalog.credential";
     static final String REGION = "table.catalog.region";
     static final String LOCATION = "table.catalog.location";
+    static final String FORWARD_ALL = "table.catalog.forward.all";
     static final String PROPERTIES = "table.catalog.properties";
 
     private static final String CLUSTER = "cluster";
@@ -74,6 +75,13 @@ public final class CatalogKeys {
                         "The credential for the catalog: user:password (basic, jdbc), the token (token), id:secret"
                                 + " (oauth2), or accessKey:secretKey (sigv4; if empty, the default AWS credentials"
                                 + " chain is used).")
+                .define(
+                        FORWARD_ALL,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        LOW,
+                        "Whether clients of /iceberg can reach everything in an external catalog that the brokers'"
+                                + " credential can. If false, they reach only the tables of this cluster's topics.")
                 .define(REGION, STRING, "", LOW, "The AWS region for which catalog requests are signed.")
                 .define(
                         LOCATION,
@@ -137,6 +145,9 @@ public final class CatalogKeys {
                     location.matches("((s3a?|gs|abfss)://[^/?#]|file:/)[^?#]*"),
                     LOCATION + " must be a directory such as s3://lake/kafka, without parameters");
             properties.put("freshet.location", location);
+        }
+        if (config.getBoolean(FORWARD_ALL)) {
+            properties.put(ExternalCatalog.FORWARD_ALL, "true");
         }
         return Optional.of(new ExternalCatalog(kind, uri, warehouse, authentication, credential, region, properties));
     }

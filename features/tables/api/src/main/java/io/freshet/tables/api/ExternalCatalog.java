@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.api;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -20,8 +21,23 @@ public record ExternalCatalog(
         String credential,
         String region,
         Map<String, String> properties) {
+    /** The table property with the ID of the cluster that publishes the table. */
+    public static final String CLUSTER_ID = "freshet.cluster-id";
+
+    /** The catalog property with which Iceberg sets {@link #CLUSTER_ID} in each table that it creates. */
+    public static final String CLUSTER_ID_OF_NEW_TABLES = "table-override." + CLUSTER_ID;
+
+    /** The catalog property with the value of {@code table.catalog.forward.all}. */
+    public static final String FORWARD_ALL = "freshet.forward.all";
+
     public ExternalCatalog {
         properties = Map.copyOf(properties);
+    }
+
+    public ExternalCatalog forCluster(String clusterId) {
+        Map<String, String> all = new HashMap<>(properties);
+        all.put(CLUSTER_ID_OF_NEW_TABLES, clusterId);
+        return new ExternalCatalog(kind, uri, warehouse, login, credential, region, all);
     }
 
     /** Glue and S3 Tables are REST catalogs with addresses and signatures of their own. */

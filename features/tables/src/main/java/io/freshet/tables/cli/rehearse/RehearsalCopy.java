@@ -71,7 +71,7 @@ record RehearsalCopy(String topic, int partitions, TableName table, Map<String, 
                             + " cluster does not disclose it. If the topic has table.schema.registry=built-in, delete that"
                             + " configuration instead");
         }
-        String namespace = "rehearsal_" + id;
+        String namespace = TableName.REHEARSAL_PREFIX + id;
         settings.put(ENABLE, "true");
         settings.put("table.namespace", namespace);
         settings.put("table.name", "copy");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.rest.HTTPHeaders;
@@ -37,6 +38,9 @@ public final class ClientCredentials implements AuthManager {
     private static final long UNKNOWN_LIFETIME_SECONDS = 300;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** By catalog URI. Static, because Iceberg's remote signer has its own manager, and an HTTP client that cannot be replaced. */
+    private static final Map<String, AtomicLong> GENERATIONS = new ConcurrentHashMap<>();
+
     private final Clock clock;
     private final Map<List<Object>, Token> tokens = new ConcurrentHashMap<>();
 
@@ -48,19 +52,27 @@ public final class ClientCredentials implements AuthManager {
         this.clock = clock;
     }
 
+    /** Incrementing it discards all tokens that this process has for the catalog. */
+    static AtomicLong generation(Map<String, String> properties) {
+        return GENERATIONS.computeIfAbsent(properties.getOrDefault("uri", ""), uri -> new AtomicLong());
+    }
+
     @Override
     public AuthSession catalogSession(RESTClient client, Map<String, String> properties) {
         AuthConfig config = AuthConfig.fromProperties(properties);
         Token token = tokens.computeIfAbsent(
                 Arrays.asList(config.oauth2ServerUri(), config.credential(), config.scope()), key -> new Token());
         RESTClient anonymous = client.withAuthSession(AuthSession.EMPTY);
-        return new Bearer(() -> token.get(() -> OAuth2Util.fetchToken(
-                anonymous,
-                Map.of(),
-                config.credential(),
-                config.scope(),
-                config.oauth2ServerUri(),
-                config.optionalOAuthParams())));
+        AtomicLong generation = generation(properties);
+        return new Bearer(() -> token.get(
+                generation,
+                () -> OAuth2Util.fetchToken(
+                        anonymous,
+                        Map.of(),
+                        config.credential(),
+                        config.scope(),
+                        config.oauth2ServerUri(),
+                        config.optionalOAuthParams())));
     }
 
     /** A catalog may return a token for one table. */
@@ -84,10 +96,15 @@ public final class ClientCredentials implements AuthManager {
 
     private final class Token {
         private @Nullable String value;
+        private long generation;
         private long renewAtNs;
         private long expiresAtNs;
 
-        synchronized String get(Supplier<OAuthTokenResponse> provider) {
+        synchronized String get(AtomicLong current, Supplier<OAuthTokenResponse> provider) {
+            if (generation != current.get()) {
+                generation = current.get();
+                value = null;
+            }
             long nowNs = clock.nanoTime();
             String known = value;
             if (known != null && nowNs - renewAtNs < 0) {

@@ -46,7 +46,9 @@ public final class ExternalCatalogs {
      */
     public static Warehouse open(ExternalCatalog outer, StoreFiles files, String location, Map<String, String> store) {
         try {
-            return outer.kind() == Kind.jdbc ? jdbc(outer, files, location) : rest(outer, store, Clock.system());
+            return outer.kind() == Kind.jdbc
+                    ? jdbc(outer, files, location).within(ClusterScope.of(outer))
+                    : rest(outer, store, Clock.system());
         } catch (RuntimeException e) {
             FreshetException known = CatalogErrors.of(e);
             throw new FreshetException(
@@ -142,17 +144,19 @@ public final class ExternalCatalogs {
                 ? () -> connect(properties, Map.of(DelegatedAccess.HEADER, DelegatedAccess.MECHANISMS))
                 : null;
         return new Warehouse(
-                "the catalog at " + outer,
-                catalog,
-                new TableLocations(null, null, ClientFiles.reserved(store), new LoadedDirectories(catalog, catalog)),
-                TableCreation.of(CatalogDialect.of(outer.kind(), catalog.properties()), catalog.properties()),
-                new DelegatedAccess(catalog, requesting, clock));
+                        "the catalog at " + outer,
+                        catalog,
+                        new TableLocations(
+                                null, null, ClientFiles.reserved(store), new LoadedDirectories(catalog, catalog)),
+                        TableCreation.of(CatalogDialect.of(outer.kind(), catalog.properties()), catalog.properties()),
+                        new DelegatedAccess(catalog, requesting, clock))
+                .within(ClusterScope.of(outer));
     }
 
     private static RESTCatalog connect(Map<String, String> properties, Map<String, String> more) {
         Map<String, String> all = new HashMap<>(properties);
         all.putAll(more);
-        RESTCatalog catalog = new RESTCatalog();
+        RESTCatalog catalog = new RESTCatalog(CatalogClient::open);
         catalog.initialize(USUAL_NAME, all);
         return catalog;
     }

@@ -25,8 +25,10 @@ import org.slf4j.LoggerFactory;
  */
 final class RenewingOperations implements TableOperations {
     private static final Logger LOG = LoggerFactory.getLogger(RenewingOperations.class);
+    /** Nessie's signer endpoint contains a signature that expires. */
     private static final Pattern TOKEN_KEY =
-            Pattern.compile("s3\\.session-token|gcs\\.oauth2\\.token|adls\\.sas-token\\..+");
+            Pattern.compile("signer\\.endpoint|s3\\.session-token|gcs\\.oauth2\\.token|adls\\.sas-token\\..+");
+
     private static final Pattern EXPIRY_KEY = Pattern.compile(
             "s3\\.session-token-expires-at-ms|gcs\\.oauth2\\.token-expires-at|adls\\.sas-token-expires-at-ms\\..+|expiration-time");
 

@@ -14,6 +14,9 @@ public record TableName(List<String> parts) {
     /** The end of the name of a dead-letter table. */
     public static final String DEAD_LETTERS = "__dlq";
 
+    /** Begins the name of the temporary namespace of a rehearsal. */
+    public static final String REHEARSAL_PREFIX = "rehearsal_";
+
     private static final String DEFAULT_NAMESPACE = "topics";
 
     public TableName {

@@ -56,6 +56,7 @@ public final class Warehouse implements AutoCloseable {
     private final Closeable resources;
     private final BooleanSupplier areTablesWanted;
     private final TableCreation creation;
+    private final ClusterScope scope;
 
     /** Null unless the catalog is an external REST catalog. */
     private final @Nullable DelegatedAccess access;
@@ -85,9 +86,12 @@ public final class Warehouse implements AutoCloseable {
         this.locations = locations;
         this.areTablesWanted = () -> true;
         this.owner = null;
+        this.scope = ClusterScope.WHOLE_CATALOG;
     }
 
-    private Warehouse(Warehouse base, BooleanSupplier areTablesWanted, @Nullable TopicBinding owner) {
+    private Warehouse(
+            Warehouse base, BooleanSupplier areTablesWanted, @Nullable TopicBinding owner, ClusterScope scope) {
+        this.scope = scope;
         this.creation = base.creation;
         this.access = base.access;
         this.where = base.where;
@@ -101,7 +105,15 @@ public final class Warehouse implements AutoCloseable {
 
     /** The same warehouse for one topic: the tables that it creates are bound to the topic, and opening any other table is INVALID. */
     public Warehouse forTopic(TopicTable topic) {
-        return new Warehouse(this, areTablesWanted, new TopicBinding(topic.topic(), topic.topicId()));
+        return new Warehouse(this, areTablesWanted, new TopicBinding(topic.topic(), topic.topicId()), scope);
+    }
+
+    Warehouse within(ClusterScope part) {
+        return new Warehouse(this, areTablesWanted, owner, part);
+    }
+
+    public ClusterScope scope() {
+        return scope;
     }
 
     /** Where tables may store files. A local warehouse has no such rules. */
@@ -114,7 +126,7 @@ public final class Warehouse implements AutoCloseable {
      * was observed to be false is therefore not re-created.
      */
     public Warehouse creatingTablesWhile(BooleanSupplier areWanted) {
-        return new Warehouse(this, areWanted, owner);
+        return new Warehouse(this, areWanted, owner, scope);
     }
 
     /** The underlying catalog. The file access of its tables is not confined; use {@link #load} to work with files. */
@@ -310,6 +322,15 @@ public final class Warehouse implements AutoCloseable {
             return table;
         }
         creation.upgrade(table);
+        if (scope.isMissingIn(table)) {
+            requireWanted(name);
+            Optional.of(name.deadLetters().identifier())
+                    .filter(this::exists)
+                    .map(this::load)
+                    .filter(owner::owns)
+                    .ifPresent(scope::recordIn);
+            scope.recordIn(table);
+        }
         if (owner.isRecordedIn(table)) {
             return table;
         }

@@ -24,6 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.SupportsNamespaces;
 import org.apache.iceberg.catalog.TableIdentifier;
@@ -43,6 +45,8 @@ import org.apache.iceberg.rest.requests.RenameTableRequest;
 import org.apache.iceberg.rest.requests.UpdateNamespacePropertiesRequest;
 import org.apache.iceberg.rest.requests.UpdateTableRequest;
 import org.apache.iceberg.rest.responses.ConfigResponse;
+import org.apache.iceberg.rest.responses.GetNamespaceResponse;
+import org.apache.iceberg.rest.responses.ListNamespacesResponse;
 
 /** Iceberg's REST protocol over the catalog that a cluster's tables are in. Calls block; safe for use by many threads. */
 public final class RestCatalog {
@@ -78,6 +82,7 @@ public final class RestCatalog {
     private final Warehouse warehouse;
     private final SupportsNamespaces namespaces;
     private final Map<String, String> clientDefaults;
+    private final Set<TableIdentifier> listed = ConcurrentHashMap.newKeySet();
     private final ObjectMapper json = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(CatalogLimits.MAX_NESTING_DEPTH)
@@ -152,12 +157,15 @@ public final class RestCatalog {
                         .withEndpoints(ENDPOINTS)
                         .build();
             case LIST_NAMESPACES -> listNamespaces(request);
-            case CREATE_NAMESPACE -> createNamespace(read(request, CreateNamespaceRequest.class));
-            case LOAD_NAMESPACE -> CatalogHandlers.loadNamespace(namespaces, namespace(request));
-            case NAMESPACE_EXISTS -> noContent(() -> CatalogHandlers.namespaceExists(namespaces, namespace(request)));
-            case DROP_NAMESPACE -> noContent(() -> CatalogHandlers.dropNamespace(namespaces, namespace(request)));
+            case CREATE_NAMESPACE -> createNamespace(forwarding(request), read(request, CreateNamespaceRequest.class));
+            case LOAD_NAMESPACE -> loadNamespace(forwarding(request), namespace(request));
+            case NAMESPACE_EXISTS ->
+                noContent(() -> CatalogHandlers.namespaceExists(
+                        namespaces, forwarding(request).requireListed(namespace(request))));
+            case DROP_NAMESPACE -> noContent(() -> dropNamespace(forwarding(request), namespace(request)));
             case UPDATE_NAMESPACE ->
-                updateNamespace(namespace(request), read(request, UpdateNamespacePropertiesRequest.class));
+                updateNamespace(
+                        forwarding(request), namespace(request), read(request, UpdateNamespacePropertiesRequest.class));
             case LIST_TABLES -> tables(request).list(namespace(request), pageToken(request), pageSize(request));
             case CREATE_TABLE -> tables(request).create(namespace(request), read(request, CreateTableRequest.class));
             case REGISTER_TABLE ->
@@ -192,7 +200,16 @@ public final class RestCatalog {
         String parent = request.parameters().get("parent");
         Namespace within =
                 parent == null || parent.isEmpty() ? Namespace.empty() : RESTUtil.namespaceFromQueryParam(parent);
-        return CatalogHandlers.listNamespaces(namespaces, within, pageToken(request), pageSize(request));
+        ForwardingCheck forwarding = forwarding(request);
+        if (!within.isEmpty()) {
+            forwarding.requireListed(within);
+        }
+        ListNamespacesResponse page =
+                CatalogHandlers.listNamespaces(namespaces, within, pageToken(request), pageSize(request));
+        return ListNamespacesResponse.builder()
+                .addAll(page.namespaces().stream().filter(forwarding::isListed).toList())
+                .nextPageToken(page.nextPageToken())
+                .build();
     }
 
     private static String pageToken(Request request) {
@@ -217,16 +234,35 @@ public final class RestCatalog {
     }
 
     private TableEndpoints tables(Request request) {
-        return new TableEndpoints(warehouse, request.permissions());
+        return new TableEndpoints(warehouse, request.permissions(), forwarding(request));
     }
 
-    private Object createNamespace(CreateNamespaceRequest request) {
+    private ForwardingCheck forwarding(Request request) {
+        return new ForwardingCheck(warehouse, request.permissions(), listed);
+    }
+
+    private Object loadNamespace(ForwardingCheck forwarding, Namespace namespace) {
+        GetNamespaceResponse found = CatalogHandlers.loadNamespace(namespaces, forwarding.requireListed(namespace));
+        return forwarding.showsProperties(namespace)
+                ? found
+                : GetNamespaceResponse.builder().withNamespace(namespace).build();
+    }
+
+    private void dropNamespace(ForwardingCheck forwarding, Namespace namespace) {
+        forwarding.requireToDrop(namespace);
+        CatalogHandlers.dropNamespace(namespaces, namespace);
+    }
+
+    private Object createNamespace(ForwardingCheck forwarding, CreateNamespaceRequest request) {
         CatalogLimits.requireNewName(request.namespace());
+        forwarding.requireToCreate(request.namespace());
         checkNamespaceProperties(request.properties());
         return CatalogHandlers.createNamespace(namespaces, request);
     }
 
-    private Object updateNamespace(Namespace namespace, UpdateNamespacePropertiesRequest request) {
+    private Object updateNamespace(
+            ForwardingCheck forwarding, Namespace namespace, UpdateNamespacePropertiesRequest request) {
+        forwarding.requireWholeCatalog("change the namespace " + namespace);
         checkNamespaceProperties(request.updates());
         if (request.removals().stream().anyMatch(Objects::isNull)) {
             throw new BadRequestException("The name of a property must not be null");

@@ -72,10 +72,16 @@ final class TableAuthorization {
         return action == Action.WRITE ? Action.ALTER : action;
     }
 
-    /** Loads the table only if the decision depends on it. */
-    private Optional<TopicTable> decidingTopic(Action action, TableIdentifier table) {
+    /** The topics that are configured with this name for their table or its dead letters. */
+    List<TopicTable> candidates(TableIdentifier table) {
         List<TopicTable> candidates = new ArrayList<>(topicsNaming(table));
         main(table).ifPresent(main -> candidates.addAll(topicsNaming(main)));
+        return candidates;
+    }
+
+    /** Loads the table only if the decision depends on it. */
+    private Optional<TopicTable> decidingTopic(Action action, TableIdentifier table) {
+        List<TopicTable> candidates = candidates(table);
         boolean isAllowed = permissions.allows(action, table.toString());
         if (candidates.stream().allMatch(topic -> permissions.allows(onTopic(action), topic.topic()) == isAllowed)) {
             // A denial mentions a topic only if the table's name reveals it anyway.
@@ -114,7 +120,7 @@ final class TableAuthorization {
     }
 
     /** Names that the catalog spells alike refer to the same table. */
-    private String spelled(String name) {
+    String spelled(String name) {
         return Arrays.stream(name.split("\\.", -1))
                 .map(warehouse.dialect()::spell)
                 .collect(Collectors.joining("."));

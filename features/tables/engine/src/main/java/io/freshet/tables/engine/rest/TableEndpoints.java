@@ -27,19 +27,23 @@ final class TableEndpoints {
     private final Catalog catalog;
     private final TableAuthorization authorization;
     private final TableChangeCheck changes;
+    private final ForwardingCheck forwarding;
 
-    TableEndpoints(Warehouse warehouse, CatalogPermissions permissions) {
+    TableEndpoints(Warehouse warehouse, CatalogPermissions permissions, ForwardingCheck forwarding) {
         this.warehouse = warehouse;
         this.catalog = warehouse.catalog();
         this.authorization = new TableAuthorization(warehouse, permissions);
         this.changes = new TableChangeCheck(warehouse);
+        this.forwarding = forwarding;
     }
 
     ListTablesResponse list(Namespace namespace, String pageToken, String pageSize) {
+        forwarding.requireListed(namespace);
         ListTablesResponse page = CatalogHandlers.listTables(catalog, namespace, pageToken, pageSize);
         return ListTablesResponse.builder()
                 .addAll(page.identifiers().stream()
                         .filter(authorization::isVisible)
+                        .filter(forwarding::isListed)
                         .toList())
                 .nextPageToken(page.nextPageToken())
                 .build();
@@ -48,6 +52,7 @@ final class TableEndpoints {
     LoadTableResponse create(Namespace namespace, CreateTableRequest request) {
         TableIdentifier table = CatalogLimits.addressable(TableIdentifier.of(namespace, request.name()));
         authorization.require(Action.CREATE, table);
+        forwarding.requireToCreate(table);
         authorization.requireForBinding(changes.checkCreate(table, request));
         return request.stageCreate()
                 ? CatalogHandlers.stageTableCreate(catalog, namespace, request)
@@ -56,6 +61,7 @@ final class TableEndpoints {
 
     /** The route requires an operator. */
     LoadTableResponse register(Namespace namespace, RegisterTableRequest request) {
+        forwarding.requireWholeCatalog("register a table"); // the file could be that of any table
         TableIdentifier table = CatalogLimits.addressable(TableIdentifier.of(namespace, request.name()));
         changes.checkRegister(table, request.metadataLocation());
         return CatalogHandlers.registerTable(catalog, namespace, request);
@@ -63,11 +69,13 @@ final class TableEndpoints {
 
     LoadTableResponse load(TableIdentifier table, SnapshotMode snapshots) {
         authorization.require(Action.READ, table);
+        forwarding.requireOwn(table);
         return CatalogHandlers.loadTable(catalog, table, snapshots);
     }
 
     void requireExists(TableIdentifier table) {
         authorization.require(Action.DESCRIBE, table);
+        forwarding.requireOwn(table);
         CatalogHandlers.tableExists(catalog, table);
     }
 
@@ -78,9 +86,11 @@ final class TableEndpoints {
         CatalogLimits.requireAtMost("updates", request.updates().size(), CatalogLimits.MAX_UPDATES);
         CatalogLimits.requireAtMost("requirements", request.requirements().size(), CatalogLimits.MAX_REQUIREMENTS);
         if (isCreate) {
+            forwarding.requireToCreate(table);
             authorization.requireForBinding(changes.checkCommit(table, null, request));
             return CatalogHandlers.updateTable(catalog, table, request);
         }
+        forwarding.requireOwn(table);
         TableMetadata base = TopicBinding.metadata(warehouse.load(table));
         authorization.requireForBinding(base, changes.checkCommit(table, base, request));
         return CatalogHandlers.updateTable(catalog, table, pinned(request, base));
@@ -98,6 +108,7 @@ final class TableEndpoints {
     /** The route requires an operator for a purge. */
     void drop(TableIdentifier table, boolean isPurge) {
         authorization.require(Action.DELETE, table);
+        forwarding.requireOwn(table);
         if (isPurge) {
             warehouse.purge(table);
         } else {
@@ -110,6 +121,7 @@ final class TableEndpoints {
         authorization.require(Action.READ, request.source()); // the ACLs of the new name apply afterward
         authorization.require(Action.CREATE, CatalogLimits.addressable(request.destination()));
         CatalogLimits.requireNewName(request.destination().name());
+        forwarding.requireToRename(request.source(), request.destination());
         CatalogHandlers.renameTable(catalog, request);
     }
 }

@@ -83,6 +83,57 @@ class CatalogAccessTest implements Clock {
     }
 
     @Test
+    void aRejectedTokenIsReplacedWithoutFailingTheRequest() {
+        server.requireTokens();
+        try (Warehouse warehouse = server.open(Map.of())) {
+            Table table = create(warehouse);
+            expireTokens();
+            table.updateProperties().set("a", "b").commit();
+            table.refresh();
+            assertThat(server.validTokens).hasSize(1);
+
+            expireTokens();
+            server.isProviderDown = true;
+            assertThatThrownBy(table::refresh)
+                    .satisfies(e -> assertThat(CatalogErrors.of(e).kind()).isEqualTo(ErrorKind.UNAVAILABLE));
+            server.isProviderDown = false;
+            assertThat(warehouse.find(NAME)).isPresent();
+        }
+    }
+
+    @Test
+    void theSignerOfNessieIsCalledWithACurrentEndpointAndToken() throws IOException {
+        server.close();
+        server = new ExternalRestServer(CatalogDialect.NESSIE, store, "s3://lake");
+        server.requireTokens();
+        AtomicInteger generation = new AtomicInteger(1);
+        server.vending = () -> Map.of(
+                "io-impl",
+                "org.apache.iceberg.aws.s3.S3FileIO",
+                "client.region",
+                "us-east-1",
+                "s3.endpoint",
+                server.uri(),
+                "s3.remote-signing-enabled",
+                "true",
+                "s3.signer.uri",
+                server.uri() + "/signer/",
+                "s3.signer.endpoint",
+                "v1/s3sign/" + generation.get());
+        try (Warehouse warehouse = server.open(Map.of(), this)) {
+            Table table = create(warehouse);
+            Runnable request =
+                    () -> table.io().newInputFile(table.location() + "/data/a").exists();
+            assertThatThrownBy(request::run).hasStackTraceContaining("Reached the signer 1");
+
+            generation.set(2);
+            expireTokens();
+            nowMs += 3_600_000;
+            assertThatThrownBy(request::run).hasStackTraceContaining("Reached the signer 2");
+        }
+    }
+
+    @Test
     void aTokenIsReusedAndRenewedBeforeItExpires() throws IOException {
         server.requireTokens();
         server.tokenSeconds = 400;

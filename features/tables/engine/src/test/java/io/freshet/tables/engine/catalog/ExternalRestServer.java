@@ -50,6 +50,7 @@ import org.apache.iceberg.rest.RESTCatalogProperties.SnapshotMode;
 import org.apache.iceberg.rest.RESTSerializers;
 import org.apache.iceberg.rest.requests.CreateNamespaceRequest;
 import org.apache.iceberg.rest.requests.CreateTableRequest;
+import org.apache.iceberg.rest.requests.RenameTableRequest;
 import org.apache.iceberg.rest.requests.UpdateTableRequest;
 import org.apache.iceberg.rest.responses.ConfigResponse;
 import org.apache.iceberg.rest.responses.ErrorResponse;
@@ -184,6 +185,13 @@ public final class ExternalRestServer implements AutoCloseable {
             return ConfigResponse.builder()
                     .withOverride("nessie.is-nessie-catalog", Boolean.toString(dialect == CatalogDialect.NESSIE))
                     .build();
+        }
+        if (names.get(0).equals("tables")) {
+            CatalogHandlers.renameTable(tables, json.readValue(body, RenameTableRequest.class));
+            return null;
+        }
+        if (names.get(0).equals("s3sign")) {
+            throw new BadRequestException("Reached the signer %s", names.get(1));
         }
         String method = exchange.getRequestMethod();
         if (names.size() == 1) {

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.objectstore.ObjectStores;
+import io.freshet.tables.api.ExternalCatalog;
 import io.freshet.tables.api.TopicTable;
 import io.freshet.tables.engine.catalog.CatalogAddress;
 import io.freshet.tables.engine.catalog.CatalogDialect;
@@ -31,8 +32,9 @@ class ForwardedCatalogTest {
     @Test
     void commandsNameCreateAndDropTablesAsTheBrokerDoes() throws IOException {
         try (ExternalRestServer external = new ExternalRestServer(CatalogDialect.S3TABLES, store);
-                Warehouse broker = external.open(Map.of());
-                TestRestServer listener = TestRestServer.forwarding(store, broker);
+                Warehouse broker = external.open(Map.of(ExternalCatalog.CLUSTER_ID_OF_NEW_TABLES, "cluster"));
+                TestRestServer listener =
+                        TestRestServer.forwarding(store, broker, new TopicTable("Order-Lines", "id", Map.of()));
                 Warehouse command =
                         Warehouse.of(new CatalogAddress(listener.node(), Map.of("Authorization", "any"), Map.of()))) {
             Table table = broker.openOrCreate(LINES, ColumnFormat.raw, ColumnFormat.raw);

@@ -12,6 +12,7 @@ import io.freshet.objectstore.ObjectStores;
 import io.freshet.tables.api.CatalogOperation;
 import io.freshet.tables.api.TableService.Reply;
 import io.freshet.tables.api.TableService.Request;
+import io.freshet.tables.api.TopicTable;
 import io.freshet.tables.engine.catalog.MemoryCatalogStore;
 import io.freshet.tables.engine.catalog.QuorumCatalog;
 import io.freshet.tables.engine.catalog.Warehouse;
@@ -42,6 +43,7 @@ public final class TestRestServer implements AutoCloseable {
     private final String credential;
     private final Predicate<String> isKnown;
     private final BooleanSupplier isResponseLost;
+    private volatile TestPermissions permissions = TestPermissions.ALL;
 
     private TestRestServer(
             Path directory,
@@ -85,8 +87,10 @@ public final class TestRestServer implements AutoCloseable {
     }
 
     /** Forwards requests to an external catalog, as a broker does. */
-    static TestRestServer forwarding(Path directory, Warehouse external) throws IOException {
-        return new TestRestServer(directory, "", authorization -> true, () -> false, external);
+    static TestRestServer forwarding(Path directory, Warehouse external, TopicTable topic) throws IOException {
+        TestRestServer server = new TestRestServer(directory, "", authorization -> true, () -> false, external);
+        server.permissions = new TestPermissions(List.of(topic), name -> true, true);
+        return server;
     }
 
     /** As for {@code --http}. */
@@ -130,7 +134,7 @@ public final class TestRestServer implements AutoCloseable {
                     names.size() > 4 ? names.get(4) : "",
                     parameters(exchange.getRequestURI().getRawQuery()),
                     body,
-                    TestPermissions.ALL));
+                    permissions));
             boolean isCommit = operation == CatalogOperation.UPDATE_TABLE;
             send(exchange, isCommit && isResponseLost.getAsBoolean() ? new Reply(502, "") : reply);
         }
