@@ -15,7 +15,7 @@ public enum ErrorKind {
     MISSING(false),
     /** The caller's mistake: the same call can never succeed. */
     INVALID(false),
-    /** The caller, or this process, lacks a right. */
+    /** The caller, or this process, lacks a permission, or a store rejects its requests. The data is not at fault. */
     DENIED(false),
     /** Bytes do not verify. Quarantine: keep the bytes, serve nothing from them, alert. */
     CORRUPT(false),

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A strongly consistent store of objects with string keys: a read, stat or list sees every put and delete that completed before it started.
  * Thread-safe. Futures fail with a {@link FreshetException} whose kind is UNAVAILABLE (retries exhausted), THROTTLED (503 slow-down),
- * DENIED, INVALID, MISSING (no such object or bucket), INDETERMINATE (a conditional put with an unknown outcome) or CORRUPT (truncated or
+ * DENIED (any other rejection), INVALID (a wrong argument or an unsuitable store), MISSING (no such object or, except for a read, bucket),
+ * INDETERMINATE (a conditional put with an unknown outcome) or CORRUPT (truncated or
  * damaged response). They may complete on any thread, so continuations must not block.
  *
  * <p>Keys are 1 to 900 bytes of {@code [A-Za-z0-9._/=%+*-]}, do not begin or end with '/', and contain no empty, "." or ".." segment. The
@@ -66,6 +67,25 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Size of the object; empty if there is none. */
     CompletableFuture<Optional<ObjectStat>> stat(String key);
+
+    /** Like {@link #stat}, but confirms an absence with a read, because the response to a HEAD request is the same for a missing bucket. */
+    default CompletableFuture<Optional<ObjectStat>> statConfirmed(String key) {
+        return stat(key)
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedFuture(found)
+                        : read(key, 0, ByteBuffer.allocate(1)).handle((done, error) -> {
+                            if (error == null) {
+                                throw new FreshetException(
+                                        ErrorKind.UNAVAILABLE,
+                                        describe() + " reported that '" + key
+                                                + "' is missing, but it can be read; retry");
+                            }
+                            if (!FreshetException.of(error).kind().isDamage()) {
+                                throw FreshetException.of(error);
+                            }
+                            return found;
+                        }));
+    }
 
     /**
      * Up to {@code maxKeys} (1 to 1000) objects whose key begins with {@code prefix} and is greater than

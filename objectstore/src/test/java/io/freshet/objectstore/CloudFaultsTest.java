@@ -154,7 +154,7 @@ class CloudFaultsTest {
         "429, rateLimitExceeded, THROTTLED",
         "403, userRateLimitExceeded, THROTTLED",
         "403, forbidden, DENIED",
-        "412, orgPolicyConstraintFailed, INVALID",
+        "412, orgPolicyConstraintFailed, DENIED",
         "503, backendError, INDETERMINATE"
     })
     void errorsOfAGoogleCreate(int status, String reason, ErrorKind kind) {
@@ -168,8 +168,8 @@ class CloudFaultsTest {
     @CsvSource({
         "503, ServerBusy, THROTTLED",
         "403, AuthorizationPermissionMismatch, DENIED",
-        "409, ContainerBeingDeleted, INVALID",
-        "412, LeaseIdMissing, INVALID",
+        "409, ContainerBeingDeleted, DENIED",
+        "412, LeaseIdMissing, DENIED",
         "500, OperationTimedOut, INDETERMINATE"
     })
     void errorsOfAnAzureCreate(int status, String code, ErrorKind kind) {
@@ -187,16 +187,38 @@ class CloudFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, UNAVAILABLE", "404, MISSING"})
-    void thePageOfAProxyIsNeitherAnEmptyListingNorAMissingObject(int status, ErrorKind kind) {
+    @CsvSource({"200, UNAVAILABLE, UNAVAILABLE", "404, MISSING, DENIED"})
+    void thePageOfAProxyIsNeitherAnEmptyListingNorAMissingObject(int status, ErrorKind ofList, ErrorKind ofStat) {
         azureResponses = request -> Response.of(status, Map.of(), "<html>Welcome</html>");
         gcs.intercept((request, next) ->
                 request.path().startsWith("/storage") ? azureResponses.apply(request) : next.apply(request));
 
         for (ObjectStore store : List.of(google, azure)) {
-            assertFails(store.list("", "", 10), kind);
-            assertFails(store.stat("k"), kind);
+            assertFails(store.list("", "", 10), ofList);
+            assertFails(store.stat("k"), ofStat);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"307, UNAVAILABLE", "400, UNAVAILABLE", "499, UNAVAILABLE", "404, DENIED", "501, DENIED"})
+    void aRejectedReadIsNeitherInvalidNorDamage(int status, ErrorKind kind) {
+        azureResponses = request -> Response.of(
+                status, Map.of("x-ms-request-id", "R123", "x-guploader-uploadid", "R123"), "<html>Error</html>");
+        gcs.intercept((request, next) ->
+                request.path().startsWith("/storage") ? azureResponses.apply(request) : next.apply(request));
+
+        for (ObjectStore store : List.of(google, azure)) {
+            CompletableFuture<Void> read = store.read("k", 0, ByteBuffer.allocate(1));
+            assertFails(read, kind);
+            assertThatThrownBy(() -> get(read)).hasMessageContaining("request ID R123");
+        }
+    }
+
+    @Test
+    void azuresFirewallIsNotTakenForWrongCredentials() {
+        azureResponses = request -> Response.of(403, Map.of("x-ms-error-code", "AuthorizationFailure"), "");
+
+        assertThatThrownBy(() -> get(azure.list("", "", 1))).hasMessageContaining("firewall");
     }
 
     @Test

@@ -74,7 +74,7 @@ abstract class CloudStoreContract extends ObjectStoreContract {
     void aMissingBucketIsNotTakenForAMissingObject() {
         String uri = server().uri(PREFIX).replaceFirst("://freshet", "://absent");
         try (ObjectStore absent = fixture.open(uri, server().credentials())) {
-            assertFails(absent.stat("a"), ErrorKind.MISSING);
+            assertFails(absent.stat("a"), ErrorKind.DENIED);
             assertFails(absent.putIfAbsent("a", text("x")), ErrorKind.MISSING);
             assertThat(get(absent.delete(List.of("a"))).failed()).containsOnlyKeys("a");
             assertThatThrownBy(() -> get(absent.list("", "", 1))).hasMessageContaining("check that 'absent' exists");

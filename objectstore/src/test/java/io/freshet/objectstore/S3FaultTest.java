@@ -5,6 +5,7 @@ import static io.freshet.objectstore.ObjectStoreContract.assertFails;
 import static io.freshet.objectstore.ObjectStoreContract.get;
 import static io.freshet.objectstore.ObjectStoreContract.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -199,13 +200,47 @@ class S3FaultTest {
     }
 
     @Test
+    void strayStatusesAreRetried() {
+        script.addAll(List.of(
+                exchange -> exchange.sendResponseHeaders(400, -1),
+                status(499, "ClientClosed"),
+                status(307, "TemporaryRedirect"),
+                content(10, 10)));
+        get(store.read("k", 0, ByteBuffer.allocate(10)));
+        assertThat(requests).hasSize(4);
+    }
+
+    @Test
+    void aRejectedReadIsNeitherInvalidNorDamage() {
+        for (Response rejection : List.<Response>of(
+                status(400, "KMS.DisabledException"),
+                status(501, "NotImplemented"),
+                status(404, "NoSuchBucket"),
+                exchange -> exchange.sendResponseHeaders(404, -1))) {
+            script.add(rejection);
+            assertFails(store.read("k", 0, ByteBuffer.allocate(10)), ErrorKind.DENIED);
+        }
+    }
+
+    @Test
+    void aWrongRegionIsReportedWithTheCorrectOne() {
+        script.add(exchange -> {
+            exchange.getResponseHeaders().add("x-amz-bucket-region", "eu-west-1");
+            exchange.getResponseHeaders().add("x-amz-request-id", "R123");
+            status(301, "PermanentRedirect").to(exchange);
+        });
+        assertThatThrownBy(() -> get(store.put("k", text("x"))))
+                .hasMessageContainingAll("set region=eu-west-1", "R123");
+    }
+
+    @Test
     void permanentErrorsAreAskedOnce() {
         script.add(status(403, "AccessDenied"));
         assertFails(store.put("k", text("x")), ErrorKind.DENIED);
         script.add(status(400, "InvalidArgument"));
-        assertFails(store.put("k", text("x")), ErrorKind.INVALID);
+        assertFails(store.put("k", text("x")), ErrorKind.DENIED);
         script.add(status(301, "PermanentRedirect"));
-        assertFails(store.put("k", text("x")), ErrorKind.INVALID);
+        assertFails(store.put("k", text("x")), ErrorKind.DENIED);
         assertThat(requests).hasSize(3);
     }
 

@@ -129,7 +129,9 @@ class S3StoreTest extends ObjectStoreContract {
     void aMissingBucketIsNamed() {
         try (ObjectStore missing = fixture.open(server.storeUri("nowhere"))) {
             assertFails(missing.put("a", text("x")), ErrorKind.MISSING);
-            assertFails(missing.read("a", 0, ByteBuffer.allocate(1)), ErrorKind.MISSING);
+            assertFails(missing.read("a", 0, ByteBuffer.allocate(1)), ErrorKind.DENIED);
+            assertFails(missing.statConfirmed("a"), ErrorKind.DENIED);
+            assertThat(get(store.statConfirmed("never/written"))).isEmpty();
             assertFails(missing.list("", "", 10), ErrorKind.MISSING);
             assertThatThrownBy(() -> get(StoreProbe.check(missing, fixture.scheduler, fixture.randomness)))
                     .hasMessageContaining("s3://nowhere")

@@ -113,6 +113,11 @@ public final class OpenStore implements AutoCloseable {
         return stat(key).map(found -> bytes(key, found.sizeBytes()));
     }
 
+    /** The same, for a caller that takes an absence for a loss. */
+    public Optional<ObjectBytes> confirmedBytes(String key) {
+        return await(store.statConfirmed(key)).map(found -> bytes(key, found.sizeBytes()));
+    }
+
     /** The bytes of an object whose size is known. */
     public ObjectBytes bytes(String key, long sizeBytes) {
         return new ObjectBytes() {

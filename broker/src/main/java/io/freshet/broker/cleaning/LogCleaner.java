@@ -46,7 +46,7 @@ public final class LogCleaner implements AutoCloseable {
     private static final long QUARANTINE_NANOS = 3_600_000_000_000L;
 
     private static final Set<ErrorKind> TRANSIENT =
-            Set.of(ErrorKind.MISSING, ErrorKind.FENCED, ErrorKind.INDETERMINATE);
+            Set.of(ErrorKind.MISSING, ErrorKind.FENCED, ErrorKind.INDETERMINATE, ErrorKind.DENIED);
 
     private final Supplier<CleaningConfig> configs;
     private final CompactionParts parts;

@@ -179,6 +179,17 @@ class LogCleanerTest {
     }
 
     @Test
+    void aDeniedPassIsNotTakenForDamage() {
+        log.manifest.beforeReplace = () -> {
+            throw new FreshetException(ErrorKind.DENIED, "The KMS key is disabled");
+        };
+
+        assertThat(OwnLog.await(cleaning().round())).isFalse();
+
+        assertThat(count("failures")).isZero();
+    }
+
+    @Test
     void aPassThatRetentionOvertakesIsNoFailure() {
         log.manifest.beforeReplace = () -> {
             log.logStartOffset = 5;

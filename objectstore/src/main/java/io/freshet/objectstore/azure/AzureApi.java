@@ -141,8 +141,19 @@ public record AzureApi(String container, Clock clock) implements RestApi {
         Matcher message = MESSAGE.matcher(reply.text());
         return new Failure(
                 KIND_BY_CODE.getOrDefault(
-                        code, reply.status() == 409 ? ErrorKind.INVALID : HttpReply.kindOfStatus(reply.status())),
-                code + (message.find() ? " " + RestClient.firstLine(message.group(1)) : ""));
+                        code,
+                        reply.status() == 409
+                                ? ErrorKind.DENIED
+                                : HttpReply.kindOfStatus(reply.status(), !code.isEmpty())),
+                code + (message.find() ? " " + RestClient.firstLine(message.group(1)) : ""),
+                code.equals("AuthorizationFailure")
+                        ? "check that the storage account's firewall and network rules allow this machine"
+                        : null);
+    }
+
+    @Override
+    public String requestId(RestRequest request, HttpReply reply) {
+        return reply.header("x-ms-request-id");
     }
 
     @Override

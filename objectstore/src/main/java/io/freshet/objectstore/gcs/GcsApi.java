@@ -81,6 +81,12 @@ public record GcsApi(String bucket) implements RestApi {
         return new RestRequest("GET", object(key)).query("alt", "media");
     }
 
+    /** The errors of downloads are plain text, unlike the page of a proxy. */
+    @Override
+    public boolean isAbsentInRead(HttpReply reply) {
+        return !reply.text().stripLeading().startsWith("<") && !reply.text().contains("bucket does not exist");
+    }
+
     @Override
     public boolean hasSuffixRanges() {
         return true;
@@ -152,7 +158,7 @@ public record GcsApi(String bucket) implements RestApi {
         JsonNode error = errorOf(reply);
         // The errors of downloads are plain text.
         String message = error.isObject() ? error.path("message").asText() : reply.text();
-        ErrorKind kind = HttpReply.kindOfStatus(reply.status());
+        ErrorKind kind = HttpReply.kindOfStatus(reply.status(), error.isObject());
         if (THROTTLING_REASONS.contains(reason(error))) {
             kind = ErrorKind.THROTTLED;
         } else if (reply.status() == ResumableUpload.INCOMPLETE
@@ -160,7 +166,13 @@ public record GcsApi(String bucket) implements RestApi {
                 || (reply.status() == 400 && message.contains("CRC32C"))) {
             kind = ErrorKind.UNAVAILABLE;
         }
-        return new Failure(kind, (reason(error) + " " + RestClient.firstLine(message)).strip());
+        return new Failure(kind, (reason(error) + " " + RestClient.firstLine(message)).strip(), null);
+    }
+
+    /** The ID of a resumable upload is omitted, because it authorizes writes. */
+    @Override
+    public String requestId(RestRequest request, HttpReply reply) {
+        return request.query().containsKey("upload_id") ? "" : reply.header("x-guploader-uploadid");
     }
 
     private static JsonNode errorOf(HttpReply reply) {

@@ -20,16 +20,20 @@ public record HttpReply(int status, HttpHeaders headers, String text) {
         return headers.get(name, "");
     }
 
-    /** What a status means unless the store's own error code is more specific. */
-    public static ErrorKind kindOfStatus(int status) {
+    /**
+     * What a status means unless the store's own error code is more specific. It is never INVALID, which would blame the caller.
+     *
+     * @param hasErrorCode false for the error page of a front end or proxy, which a retry may avoid
+     */
+    public static ErrorKind kindOfStatus(int status, boolean hasErrorCode) {
         return switch (status) {
-            case 401, 403 -> ErrorKind.DENIED;
+            case 301, 401, 403, 501 -> ErrorKind.DENIED;
             case 404 -> ErrorKind.MISSING;
-            case 408, 409, 425 -> ErrorKind.UNAVAILABLE;
+            case 200, 307, 408, 409, 425, 499 -> ErrorKind.UNAVAILABLE;
             case 416 -> ErrorKind.CORRUPT;
             case 429 -> ErrorKind.THROTTLED;
-            case 501 -> ErrorKind.INVALID;
-            default -> status >= 500 || status == 200 ? ErrorKind.UNAVAILABLE : ErrorKind.INVALID;
+
+            default -> status >= 500 || !hasErrorCode ? ErrorKind.UNAVAILABLE : ErrorKind.DENIED;
         };
     }
 }

@@ -8,6 +8,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.LogLimiter;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Threads;
+import io.freshet.objectstore.http.ConnectionErrors;
 import io.freshet.objectstore.http.HttpEndpoint;
 import io.freshet.objectstore.http.HttpReply;
 import io.freshet.objectstore.http.Refreshed;
@@ -102,7 +103,7 @@ public final class AccessTokens implements Credentials {
                     }
                     throw FreshetException.unwrap(error) instanceof FreshetException unreadable
                             ? failure(ErrorKind.DENIED, String.valueOf(unreadable.getMessage()))
-                            : failure(ErrorKind.UNAVAILABLE, String.valueOf(FreshetException.unwrap(error)));
+                            : failure(ErrorKind.UNAVAILABLE, ConnectionErrors.describe(FreshetException.unwrap(error)));
                 });
     }
 

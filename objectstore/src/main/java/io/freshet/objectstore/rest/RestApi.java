@@ -18,8 +18,11 @@ public interface RestApi {
     record Properties(
             long sizeBytes, long modifiedAtMs, @Nullable String nonce) {}
 
-    /** @param text the store's error code and message */
-    record Failure(ErrorKind kind, String text) {}
+    /**
+     * @param text the store's error code and message
+     * @param advice null unless the error code has its own
+     */
+    record Failure(ErrorKind kind, String text, @Nullable String advice) {}
 
     RestRequest put(String key, Body body, String nonce, boolean isIfAbsent);
 
@@ -40,6 +43,11 @@ public interface RestApi {
     /** Whether the store itself reports that the object is missing. A missing bucket or the error page of a proxy does not count. */
     boolean isAbsent(HttpReply reply);
 
+    /** The same for a response to {@link #get} with status 404. */
+    default boolean isAbsentInRead(HttpReply reply) {
+        return isAbsent(reply);
+    }
+
     /** The response may begin with {@code startAfter}. */
     RestRequest list(String prefix, @Nullable String startAfter, @Nullable String token, int maxKeys);
 
@@ -48,6 +56,9 @@ public interface RestApi {
     RestRequest delete(String key);
 
     Failure failureOf(HttpReply reply);
+
+    /** What identifies the request to the vendor's support; empty if there is none. */
+    String requestId(RestRequest request, HttpReply reply);
 
     /** The permission that the store's user needs, for advice in errors. */
     String permission();

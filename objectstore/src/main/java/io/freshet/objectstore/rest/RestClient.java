@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Threads;
+import io.freshet.objectstore.http.ConnectionErrors;
 import io.freshet.objectstore.http.HttpEndpoint;
 import io.freshet.objectstore.http.HttpReply;
 import io.freshet.objectstore.http.RestRequest;
@@ -74,21 +75,26 @@ public final class RestClient implements AutoCloseable {
                 .thenCompose(request -> authorized(request)
                         .thenCompose(reply -> reply.status() == 401 && credentials.discard(request)
                                 ? authorized(request)
-                                : CompletableFuture.completedFuture(reply)))
-                .thenApply(reply -> {
-                    if (!isExpected.test(reply)) {
-                        RestApi.Failure failure = api.failureOf(reply);
-                        throw failure(
-                                call, failure.kind(), ("status " + reply.status() + " " + failure.text()).strip());
-                    }
-                    return reader.apply(reply);
-                })
+                                : CompletableFuture.completedFuture(reply))
+                        .thenApply(reply -> {
+                            if (!isExpected.test(reply)) {
+                                throw rejection(call, request, reply);
+                            }
+                            return reader.apply(reply);
+                        }))
                 .exceptionally(error -> {
                     // After a broken connection or a malformed response, the request may have taken effect.
                     Throwable cause = FreshetException.unwrap(error);
                     throw cause instanceof FreshetException known
                             ? known
-                            : failure(call, ErrorKind.UNAVAILABLE, String.valueOf(cause), cause);
+                            : failure(
+                                    call,
+                                    ErrorKind.UNAVAILABLE,
+                                    ConnectionErrors.describe(cause),
+                                    ConnectionErrors.isCertificateRejected(cause)
+                                            ? ConnectionErrors.CERTIFICATE_ADVICE
+                                            : advice(call, ErrorKind.UNAVAILABLE),
+                                    cause);
                 });
     }
 
@@ -98,13 +104,27 @@ public final class RestClient implements AutoCloseable {
                 .thenCompose(done -> (request.target() != null ? reads : others).send(request));
     }
 
-    private FreshetException failure(Call call, ErrorKind kind, String reason) {
+    private FreshetException rejection(Call call, RestRequest request, HttpReply reply) {
+        RestApi.Failure failure = api.failureOf(reply);
+        String id = api.requestId(request, reply);
+        String reason = ("status " + reply.status() + " " + failure.text()).strip()
+                + (id.isEmpty() ? "" : " (request ID " + id + ")");
+        ErrorKind kind = failure.kind();
+        String advice = failure.advice();
+        if (advice == null) {
+            boolean isOfSettings = kind == ErrorKind.DENIED && reply.status() != 401 && reply.status() != 403;
+            advice = advice(call, isOfSettings ? ErrorKind.INVALID : kind);
+        }
+        if (kind == ErrorKind.MISSING
+                && (call.op.equals("stat") || (call.op.equals("read") && !api.isAbsentInRead(reply)))) {
+            kind = ErrorKind.DENIED; // a missing bucket or the page of a proxy does not show that the object is lost
+        }
         // The cause shows to callers that the store has reported the error, and that the message has advice.
-        return failure(call, kind, reason, new FreshetException(kind, reason));
+        return failure(call, kind, reason, advice, new FreshetException(kind, reason));
     }
 
-    private FreshetException failure(Call call, ErrorKind kind, String reason, Throwable cause) {
-        String advice = switch (kind) {
+    private String advice(Call call, ErrorKind kind) {
+        return switch (kind) {
             case DENIED ->
                 "check the credentials (" + credentials.describe() + "), that they have " + api.permission()
                         + ", and this machine's clock";
@@ -117,6 +137,9 @@ public final class RestClient implements AutoCloseable {
             case CORRUPT -> "the object ends before the requested range: check the metadata that refers to this range";
             default -> "check the object store URI and the settings of '" + settings.bucket() + "'";
         };
+    }
+
+    private FreshetException failure(Call call, ErrorKind kind, String reason, String advice, Throwable cause) {
         return new FreshetException(
                 kind,
                 settings.name() + ": " + call.op + " of '" + call.key + "' failed: " + reason + "; " + advice,

@@ -95,7 +95,11 @@ final class ConditionalPut {
                 ErrorKind.INDETERMINATE,
                 "Outcome of put-if-absent of '" + key + "' (" + body.sizeBytes() + " bytes, " + attempts
                         + " attempts) in " + driver.describe() + " is unknown: " + found
-                        + "; read the object back before continuing",
+                        + "; read the object back before continuing"
+                        + (cause == null
+                                ? ""
+                                : ". The last error was: "
+                                        + FreshetException.unwrap(cause).getMessage()),
                 cause);
     }
 }

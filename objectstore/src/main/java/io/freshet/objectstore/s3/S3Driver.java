@@ -211,7 +211,14 @@ public final class S3Driver implements StoreDriver {
     @Override
     public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
         RangeTarget suffix = RangeTarget.suffix(describeRead(key), target);
-        return get(key, suffix).thenApply(done -> suffix.objectBytes());
+        return transfers.get(fullKey(key), suffix).handle((done, error) -> {
+            if (error != null && S3Errors.isNotUnderstood(error)) {
+                throw new FreshetException(
+                        ErrorKind.INVALID, describeRead(key) + " with a suffix range was rejected", error);
+            }
+            failIf(error, "read", key);
+            return suffix.objectBytes();
+        });
     }
 
     private String describeRead(String key) {

@@ -3,6 +3,7 @@ package io.freshet.objectstore.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.objectstore.http.ConnectionErrors;
 import io.freshet.objectstore.http.HttpReply;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -20,6 +21,7 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The one table from errors of the SDK and of S3 servers to kinds. A server's error code goes before its status. */
@@ -46,6 +48,9 @@ public final class S3Errors {
             Map.entry("InvalidToken", ErrorKind.DENIED),
             Map.entry("InvalidRange", ErrorKind.CORRUPT));
 
+    private static final String CHECK_URI = "check endpoint, region and pathStyle in the object store URI";
+    private static final String REGION_HEADER = "x-amz-bucket-region";
+
     private S3Errors() {}
 
     /** What {@code error} means for {@code op} on {@code key} in {@code store}. */
@@ -55,7 +60,7 @@ public final class S3Errors {
         if (ours != null) {
             return ours;
         }
-        ErrorKind kind = kindOf(cause);
+        ErrorKind kind = kindOf(op, cause);
         return new FreshetException(
                 kind,
                 store + ": " + op + " of '" + key + "' failed: " + describe(cause) + "; " + advice(kind, cause),
@@ -75,6 +80,10 @@ public final class S3Errors {
                 .extendedRequestId(reply.headers().get("x-amz-id-2"))
                 .awsErrorDetails(AwsErrorDetails.builder()
                         .serviceName("S3")
+                        .sdkHttpResponse(SdkHttpResponse.builder()
+                                .statusCode(reply.status())
+                                .putHeader(REGION_HEADER, reply.header(REGION_HEADER))
+                                .build())
                         .errorCode(element(reply.text(), "Code"))
                         .errorMessage(element(reply.text(), "Message"))
                         .build())
@@ -87,18 +96,45 @@ public final class S3Errors {
         return element.find() ? element.group(1).strip() : null;
     }
 
+    private static ErrorKind kindOf(String op, Throwable error) {
+        if (error instanceof SdkServiceException response) {
+            if ((op.equals("put-if-absent") && isNotImplemented(response))
+                    || (op.equals("list") && isWrongRegion(response))) {
+                return ErrorKind.INVALID; // the store is unsuitable, which ends a start
+            }
+            if (op.equals("read")
+                    && response.statusCode() == 404
+                    && (code(response) == null || !isNotFound(response))) {
+                return ErrorKind
+                        .DENIED; // a missing bucket or the page of a proxy does not show that the object is lost
+            }
+        }
+        return kindOf(error);
+    }
+
+    private static boolean isNotImplemented(SdkServiceException response) {
+        return response.statusCode() == 501 || "NotImplemented".equals(code(response));
+    }
+
+    private static boolean isWrongRegion(SdkServiceException response) {
+        return response.statusCode() == 301 || "AuthorizationHeaderMalformed".equals(code(response));
+    }
+
     private static ErrorKind kindOf(Throwable error) {
         if (error instanceof SdkServiceException response) {
             String code = code(response);
             ErrorKind byCode = code == null ? null : KIND_BY_CODE.get(code);
-            return byCode != null ? byCode : HttpReply.kindOfStatus(response.statusCode());
+            return byCode != null ? byCode : HttpReply.kindOfStatus(response.statusCode(), code != null);
         }
         if (isTransient(error)) {
             return ErrorKind.UNAVAILABLE;
         }
         String message = String.valueOf(error.getMessage());
-        if (error instanceof SdkClientException && message.contains("credentials")) {
+        if (message.contains("credentials")) {
             return ErrorKind.DENIED;
+        }
+        if (error instanceof SdkClientException) {
+            return ErrorKind.UNAVAILABLE;
         }
         return error instanceof IllegalStateException ? ErrorKind.INVALID : ErrorKind.INTERNAL;
     }
@@ -122,7 +158,7 @@ public final class S3Errors {
         Throwable cause = FreshetException.unwrap(error);
         return cause instanceof SdkServiceException response
                 && (response.statusCode() == 400 || response.statusCode() == 501)
-                && kindOf(cause) == ErrorKind.INVALID;
+                && !KIND_BY_CODE.containsKey(String.valueOf(code(response)));
     }
 
     /** Whether the server knows who asks, and does not let them do it. */
@@ -146,7 +182,7 @@ public final class S3Errors {
 
     /** Whether the response status is 404. */
     static boolean isNotFound(Throwable error) {
-        return FreshetException.unwrap(error) instanceof SdkServiceException response
+        return FreshetException.unwrap(error) instanceof S3Exception response
                 && response.statusCode() == 404
                 && !"NoSuchBucket".equals(code(response));
     }
@@ -166,7 +202,7 @@ public final class S3Errors {
             return "no credentials were found (environment, system properties, web identity, profile, container, instance): "
                     + FreshetException.unwrap(error).getMessage();
         }
-        return String.valueOf(error);
+        return ConnectionErrors.describe(error);
     }
 
     private static boolean isWithoutCredentials(Throwable error) {
@@ -184,18 +220,48 @@ public final class S3Errors {
                     + "): check the endpoint in the object store URI, and add pathStyle=true if the server"
                     + " does not accept the bucket as part of the host name";
         }
-        if (cause instanceof SdkServiceException response && response.statusCode() == 501) {
-            return "the store does not support this request: upgrade it or use another store";
+        if (ConnectionErrors.isCertificateRejected(cause)) {
+            return ConnectionErrors.CERTIFICATE_ADVICE;
+        }
+        String specific = cause instanceof S3Exception response && !kind.isRetriable() && !kind.isDamage()
+                ? rejectionAdvice(response)
+                : null;
+        if (specific != null) {
+            return specific;
         }
         return switch (kind) {
             case DENIED ->
                 "check the credentials (AWS_ACCESS_KEY_ID, profile or role), the bucket's policy and this machine's clock";
             case MISSING -> "check that the bucket exists and reload the metadata that refers to the object";
-            case INVALID -> "check endpoint, region and pathStyle in the object store URI";
+            case INVALID -> CHECK_URI;
             case THROTTLED -> "the store is throttling requests: retry later";
             case UNAVAILABLE -> "retry; if the error persists, check the endpoint and the network";
             case CORRUPT -> "the object ends before the requested range: check the metadata that refers to this range";
             default -> "report this as a bug";
+        };
+    }
+
+    /** Null if the credentials are the likely cause. */
+    private static @Nullable String rejectionAdvice(S3Exception response) {
+        String code = String.valueOf(code(response));
+        if (isNotImplemented(response)) {
+            return "the store does not support this request: upgrade it or use another store";
+        }
+        if (isWrongRegion(response)) {
+            return Optional.ofNullable(response.awsErrorDetails())
+                    .map(AwsErrorDetails::sdkHttpResponse)
+                    .flatMap(http -> http.firstMatchingHeader(REGION_HEADER))
+                    .filter(region -> !region.isEmpty())
+                    .map(region -> "set region=" + region + " in the object store URI")
+                    .orElse(CHECK_URI);
+        }
+        if (code.startsWith("KMS.")) {
+            return "check that the KMS key exists, is enabled and may be used by this process";
+        }
+        return switch (response.statusCode()) {
+            case 401, 403 -> null;
+            case 404 -> "check that the bucket exists, and " + CHECK_URI;
+            default -> KIND_BY_CODE.containsKey(code) ? null : CHECK_URI;
         };
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -32,6 +34,19 @@ class S3ErrorsTest {
         FreshetException reported = S3Errors.of("list", "a/", "s3://b", error);
         assertThat(reported.kind()).isEqualTo(ErrorKind.UNAVAILABLE);
         assertThat(reported).hasMessageContaining("b.minio").hasMessageContaining("pathStyle=true");
+    }
+
+    @Test
+    void aRejectedCertificateIsReportedWithItsCause() {
+        SSLException error = new SSLException("General problem", new CertificateException("No name matching b"));
+        assertThat(S3Errors.of("read", "k", "s3://b", error))
+                .hasMessageContainingAll("No name matching b", "trustStore");
+    }
+
+    @Test
+    void aFailedCredentialProcessIsNotTheCallersMistake() {
+        Exception error = new IllegalStateException("Failed to refresh process-based credentials.");
+        assertThat(S3Errors.of("read", "k", "s3://b", error).kind()).isEqualTo(ErrorKind.DENIED);
     }
 
     private static FreshetException of(int status, String code) {

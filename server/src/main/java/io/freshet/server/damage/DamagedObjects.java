@@ -79,7 +79,7 @@ final class DamagedObjects {
         long id = object.objectId();
         String key = ObjectKeys.dataKey(id);
         requests = 0;
-        Optional<ObjectStat> stat = await(store.stat(key));
+        Optional<ObjectStat> stat = await(store.statConfirmed(key));
         if (!stat.equals(damaged.get(id))) {
             Optional<String> damage =
                     ObjectCheck.damage(object, stat.map(this::bytes), readsContents || damaged.containsKey(id));

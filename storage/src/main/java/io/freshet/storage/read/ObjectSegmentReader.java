@@ -4,6 +4,7 @@ package io.freshet.storage.read;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.CachedRange;
 import io.freshet.storage.SegmentCheckpoint;
@@ -17,6 +18,7 @@ import io.freshet.storage.format.ObjectFormat;
 import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentTrailer;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +27,15 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads segments of objects through the shared index and block caches. Keeps nothing of its own but what
  * {@link ReadAhead} knows of sequential readers. Safe for use by many threads; no call blocks.
  */
 public final class ObjectSegmentReader implements SegmentReader {
+    private static final Logger LOG = LoggerFactory.getLogger(ObjectSegmentReader.class);
     private static final int PREPARED_BLOCKS = 2;
     /** A read is expected to bring this much at most; if it brings more, the next reads pay for it. */
     private static final int PACED_BYTES = 1 << 20;
@@ -41,6 +46,8 @@ public final class ObjectSegmentReader implements SegmentReader {
     private final LongPredicate isInternal;
     private final int blockTargetBytes;
     private final @Nullable CatchUpThrottle pace;
+    private final Clock clock;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1));
     private LongConsumer unreadable = objectId -> {};
 
     /** Reads as fast as it can; see the other constructor. */
@@ -66,6 +73,7 @@ public final class ObjectSegmentReader implements SegmentReader {
         this.blockTargetBytes = Math.max(uploadBlockBytes, ObjectFormat.DEFAULT_BLOCK_TARGET_BYTES);
         this.isInternal = isInternal;
         this.pace = pace;
+        this.clock = clock;
         this.indexes = indexes;
         this.blocks = ownedBlocks;
         this.readAhead = new ReadAhead(ownedBlocks, indexes, clock, maxReadAheadBytes);
@@ -125,10 +133,19 @@ public final class ObjectSegmentReader implements SegmentReader {
         return indexes.open(segment.objectId(), segment.streamId())
                 .thenCompose(read)
                 .whenComplete((result, error) -> {
-                    if (error != null && FreshetException.of(error).kind().isDamage()) {
-                        unreadable.accept(segment.objectId());
+                    if (error != null) {
+                        report(segment.objectId(), FreshetException.of(error));
                     }
                 });
+    }
+
+    private void report(long objectId, FreshetException failure) {
+        if (failure.kind().isDamage()) {
+            unreadable.accept(objectId);
+        } else if ((failure.kind() == ErrorKind.DENIED || failure.kind() == ErrorKind.UNAVAILABLE)
+                && warnings.tryAcquire(clock.nanoTime())) {
+            LOG.warn("Failed to read object {}: {}", objectId, failure.getMessage());
+        }
     }
 
     private CompletableFuture<StreamRead> read(StreamSegment segment, ReadRequest request) {

@@ -49,7 +49,7 @@ class CatalogErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"400,INVALID", "403,DENIED", "404,UNAVAILABLE", "429,UNAVAILABLE", "503,UNAVAILABLE"})
+    @CsvSource({"400,UNAVAILABLE", "403,DENIED", "404,UNAVAILABLE", "429,UNAVAILABLE", "503,UNAVAILABLE"})
     void responsesToIcebergsS3Client(int status, ErrorKind kind) {
         Throwable error = S3Exception.builder().statusCode(status).message("no").build();
         assertThat(CatalogErrors.of(error).kind()).isEqualTo(kind);
