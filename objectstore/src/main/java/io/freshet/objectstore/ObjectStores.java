@@ -33,8 +33,8 @@ import java.util.TreeSet;
  *   <li>{@code file:///path} or {@code file://relative/path}, as it is or with %-escapes, with {@code threads} (8), {@code readThreads} (one per processor, 2 to 4),
  *       {@code openFiles} (256), {@code pace} (true: large writes and deletions pause for a WAL on the same disk) and
  *       {@code direct} (true: objects of 1 MiB and more go past the page cache);
- *   <li>{@code s3://bucket}, with {@code endpoint} (AWS), {@code region} (SDK's chain; us-east-1 with an endpoint),
- *       {@code pathStyle} (false), {@code prefix} (none), {@code checksum} (when_required or when_supported), {@code client} (lean or sdk),
+ *   <li>{@code s3://bucket/prefix}, with {@code endpoint} (AWS), {@code region} (SDK's chain; us-east-1 with an endpoint),
+ *       {@code pathStyle} (false), {@code prefix} (instead of the path), {@code checksum} (when_required or when_supported), {@code client} (lean or sdk),
  *       {@code maxConcurrency} (eight per processor, 64 to 256, for reads and as many for all else), {@code attemptTimeoutMs} (10000, besides a second for every MiB),
  *       {@code partSizeMiB} (64; bodies above two parts go up in parts), {@code partConcurrency} (4), {@code encryption} (what
  *       the bucket does; AES256, aws:kms, aws:kms:dsse) and {@code kmsKey} (the account's own). Credentials
@@ -202,15 +202,19 @@ public final class ObjectStores {
             throw StoreUri.invalid("Object store URI contains '@' before its parameters; " + uri.credentialsAdvice());
         }
         uri.requireOnly(with(S3_PARAMETERS));
-        String target = uri.target();
-        String bucket = target.endsWith("/") ? target.substring(0, target.length() - 1) : target;
+        String[] parts = uri.target().split("/", 2);
+        String bucket = parts[0];
         if (!bucket.matches("[A-Za-z0-9._-]{1,255}")) {
             throw StoreUri.invalid("Object store URI has an invalid bucket name '" + bucket
-                    + "'; use s3://bucket?…, and specify a path inside the bucket with prefix=…");
+                    + "'; use s3://BUCKET or s3://BUCKET/PREFIX");
+        }
+        Optional<String> path = parts.length < 2 || parts[1].isEmpty() ? Optional.empty() : Optional.of(parts[1]);
+        if (path.isPresent() && uri.text("prefix").isPresent()) {
+            throw StoreUri.invalid("Object store URI has both a path and prefix=…; remove one of them");
         }
         return new S3Settings(
                 bucket,
-                uri.text("prefix").map(StoreUri::keyPrefix).orElse(""),
+                path.or(() -> uri.text("prefix")).map(StoreUri::keyPrefix).orElse(""),
                 uri.endpoint("endpoint").orElse((URI) null),
                 uri.text("region").orElse((String) null),
                 uri.flag("pathStyle", false),

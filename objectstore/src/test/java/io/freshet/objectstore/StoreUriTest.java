@@ -75,6 +75,13 @@ class StoreUriTest {
                 .isEqualTo("kafka/");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"s3://b/a/c", "s3://b/a/c/", "s3://b/?prefix=a/c"})
+    void aPathIsAPrefix(String uri) {
+        assertThat(ObjectStores.s3Settings(StoreUri.parse(uri)))
+                .isEqualTo(ObjectStores.s3Settings(StoreUri.parse("s3://b?prefix=a/c")));
+    }
+
     @Test
     void filePaths() {
         assertThat(ObjectStores.fileSettings(StoreUri.parse("file:///srv/data")).root())
@@ -109,7 +116,8 @@ class StoreUriTest {
                 "s3://b?region=a&region=b | specified more than once",
                 "s3://b?region=%zz | invalid %-escape",
                 "s3://b?prefix=a%2520b | invalid prefix",
-                "s3://b/path | prefix=",
+                "s3://b/path?prefix=p | both a path and prefix=",
+                "s3://b/../up | '..' path segment",
                 "s3:// | invalid bucket name ''",
                 "file:// | has no directory",
                 "file:///x?region=a | unknown for file",
