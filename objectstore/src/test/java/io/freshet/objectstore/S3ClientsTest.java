@@ -150,6 +150,25 @@ class S3ClientsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lean", "sdk"})
+    void bothUseTheProxyForHttps(String client) throws IOException {
+        try (RawServer proxy = new RawServer()) {
+            System.setProperty("https.proxyHost", "127.0.0.1");
+            System.setProperty("https.proxyPort", Integer.toString(proxy.port()));
+            String address = "127.0.0.1:" + server.getAddress().getPort();
+            try (StoreDriver driver =
+                    fixture.s3("s3://b?pathStyle=true&endpoint=https://" + address + "&client=" + client, "a", "b")) {
+                driver.read("k", 0, ByteBuffer.allocate(1));
+                proxy.accept();
+                assertThat(proxy.readHead()).startsWith("CONNECT " + address);
+            }
+        } finally {
+            System.clearProperty("https.proxyHost");
+            System.clearProperty("https.proxyPort");
+        }
+    }
+
     @Test
     void aWrongClockIsCorrectedFromTheResponse() throws IOException {
         try (RawServer raw = new RawServer();

@@ -10,8 +10,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A base URL and its connections. Thread-safe. */
 public final class HttpEndpoint implements AutoCloseable {
@@ -21,18 +21,18 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Duration timeout;
 
     /**
-     * @param environment selects the proxy of an HTTPS endpoint; plain HTTP, as to a metadata service, never uses one
+     * @param proxy null for direct connections
      * @param timeout of a request, besides one second for each MiB that it transfers
      */
     public HttpEndpoint(
-            URI url, Map<String, String> environment, String threadName, int maxConnections, Duration timeout) {
+            URI url, HttpOrigin.@Nullable Proxy proxy, String threadName, int maxConnections, Duration timeout) {
         boolean isSecure = url.getScheme().equals("https");
         int port = url.getPort() >= 0 ? url.getPort() : isSecure ? 443 : 80;
         this.url = url;
         this.origin = new HttpOrigin(
                 InetSocketAddress.createUnresolved(url.getHost(), port),
                 isSecure ? TlsChoice.newContext(url, null) : null,
-                isSecure ? ProxyVariables.proxyFor(url.getHost(), environment) : null);
+                proxy);
         this.pool = new HttpPool(threadName, maxConnections, timeout, Clock.system());
         this.timeout = timeout;
     }

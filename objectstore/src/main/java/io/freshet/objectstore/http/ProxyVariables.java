@@ -5,20 +5,59 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads {@code HTTPS_PROXY} and {@code NO_PROXY}, in upper or lower case. */
-final class ProxyVariables {
+/** Selects the proxy for all stores, from Java's properties and from environment variables in upper or lower case. */
+public final class ProxyVariables {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyVariables.class);
+
     private ProxyVariables() {}
 
     /** Returns null for a direct connection. */
-    static HttpOrigin.@Nullable Proxy proxyFor(String host, Map<String, String> environment) {
-        String proxy = value(environment, "HTTPS_PROXY");
-        if (proxy.isEmpty() || isExcluded(host.toLowerCase(Locale.ROOT), value(environment, "NO_PROXY"))) {
-            return null;
+    public static HttpOrigin.@Nullable Proxy proxyFor(
+            String scheme, String host, Map<String, String> environment, Properties properties) {
+        for (String protocol : scheme.equals("https") ? List.of("https", "http") : List.of("http")) {
+            String property = protocol + ".proxyHost";
+            String variable = protocol.toUpperCase(Locale.ROOT) + "_PROXY";
+            boolean hasProperty = !properties.getProperty(property, "").isBlank();
+            if (!hasProperty && value(environment, variable).isEmpty()) {
+                continue;
+            }
+            if (isExcluded(
+                    host.toLowerCase(Locale.ROOT),
+                    value(environment, "NO_PROXY") + "," + properties.getProperty("http.nonProxyHosts", ""))) {
+                LOG.info("Connecting to {} directly, because NO_PROXY or http.nonProxyHosts matches it", host);
+                return null;
+            }
+            HttpOrigin.Proxy proxy = hasProperty
+                    ? ofProperties(protocol, properties)
+                    : ofVariable(variable, value(environment, variable));
+            LOG.info("Connecting to {} through the proxy {} from {}", host, proxy, hasProperty ? property : variable);
+            return proxy;
         }
+        return null;
+    }
+
+    private static HttpOrigin.Proxy ofProperties(String protocol, Properties properties) {
+        String port = properties.getProperty(protocol + ".proxyPort", protocol.equals("https") ? "443" : "80");
+        if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65_535) {
+            throw new FreshetException(ErrorKind.INVALID, protocol + ".proxyPort is '" + port + "'; use a port number");
+        }
+        return new HttpOrigin.Proxy(
+                properties.getProperty(protocol + ".proxyHost", ""),
+                Integer.parseInt(port),
+                properties.getProperty(protocol + ".proxyUser"),
+                properties.getProperty(protocol + ".proxyPassword"));
+    }
+
+    private static HttpOrigin.Proxy ofVariable(String name, String proxy) {
         try {
             URI url = URI.create(proxy.contains("://") ? proxy : "http://" + proxy);
             if (url.getHost() != null && url.getScheme().equals("http")) {
@@ -35,13 +74,14 @@ final class ProxyVariables {
             // Reported below, without the value, which can contain a password.
         }
         throw new FreshetException(
-                ErrorKind.INVALID, "HTTPS_PROXY is invalid; use http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
+                ErrorKind.INVALID, name + " is invalid; use http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
     }
 
     private static boolean isExcluded(String host, String exclusions) {
-        return Arrays.stream(exclusions.toLowerCase(Locale.ROOT).split("[,\\s]+"))
-                .anyMatch(
-                        entry -> entry.equals("*") || ("." + host).endsWith("." + entry.replaceFirst("^\\*?\\.", "")));
+        return Arrays.stream(exclusions.toLowerCase(Locale.ROOT).split("[,|\\s]+"))
+                .filter(entry -> !entry.isEmpty())
+                .anyMatch(entry -> ("." + host).endsWith("." + entry.replaceFirst("^\\*?\\.", ""))
+                        || host.matches(Pattern.quote(entry).replace("*", "\\E.*\\Q")));
     }
 
     private static String value(Map<String, String> environment, String name) {

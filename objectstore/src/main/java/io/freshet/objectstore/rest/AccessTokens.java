@@ -60,7 +60,13 @@ public final class AccessTokens implements Credentials {
     public AccessTokens(Source source, RestSettings settings, Clock clock) {
         this.source = source;
         this.clock = clock;
-        this.endpoint = new HttpEndpoint(source.url, settings.environment(), "freshet-store-tokens", 1, TIMEOUT);
+        // Plain HTTP leads to the metadata service of this machine, which a proxy cannot reach.
+        this.endpoint = new HttpEndpoint(
+                source.url,
+                source.url.getScheme().equals("https") ? settings.proxyFor(source.url) : null,
+                "freshet-store-tokens",
+                1,
+                TIMEOUT);
         this.tokens = new Refreshed<>(this::load, Token::usableFor, clock);
     }
 

@@ -55,7 +55,11 @@ public final class RestClient implements AutoCloseable {
 
     private static HttpEndpoint endpoint(RestSettings settings, String threadName) {
         return new HttpEndpoint(
-                settings.endpoint(), settings.environment(), threadName, settings.maxConnections(), settings.timeout());
+                settings.endpoint(),
+                settings.proxyFor(settings.endpoint()),
+                threadName,
+                settings.maxConnections(),
+                settings.timeout());
     }
 
     /** Sends one request of an upload in parts, which is counted and retried independently. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.rest;
 
+import io.freshet.objectstore.http.HttpOrigin;
+import io.freshet.objectstore.http.ProxyVariables;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a store is, and how to reach it.
@@ -32,5 +35,9 @@ public record RestSettings(
     @Override
     public String toString() {
         return name;
+    }
+
+    HttpOrigin.@Nullable Proxy proxyFor(URI url) {
+        return ProxyVariables.proxyFor(url.getScheme(), url.getHost(), environment, System.getProperties());
     }
 }

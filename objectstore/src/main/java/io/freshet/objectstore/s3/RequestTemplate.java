@@ -29,7 +29,6 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.SignRequest;
-import software.amazon.awssdk.http.nio.netty.ProxyConfiguration;
 import software.amazon.awssdk.identity.spi.Identity;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
@@ -84,13 +83,11 @@ final class RequestTemplate<T extends Identity> {
 
     /** Uses the same proxy, trust store and client certificate as the SDK. */
     HttpOrigin newOrigin() {
-        ProxyConfiguration proxy = ProxyConfiguration.builder().build();
-        boolean isDirect =
-                proxy.host() == null || proxy.nonProxyHosts().stream().anyMatch(prepared.host()::matches);
+
         return new HttpOrigin(
                 InetSocketAddress.createUnresolved(prepared.host(), prepared.port()),
                 prepared.protocol().equals("https") ? newTlsContext() : null,
-                isDirect ? null : new HttpOrigin.Proxy(proxy.host(), proxy.port(), proxy.username(), proxy.password()));
+                ProxyRoutes.proxyFor(prepared));
     }
 
     private SslContext newTlsContext() {

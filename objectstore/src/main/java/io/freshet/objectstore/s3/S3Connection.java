@@ -105,7 +105,9 @@ final class S3Connection implements AutoCloseable {
                         settings.checksumWhenSupported()
                                 ? ResponseChecksumValidation.WHEN_SUPPORTED
                                 : ResponseChecksumValidation.WHEN_REQUIRED)
-                .httpClientBuilder(httpClient(settings, timeout, eventLoops))
+                .httpClientBuilder(defaults -> new ProxyRoutes(proxy -> httpClient(settings, timeout, eventLoops)
+                        .proxyConfiguration(proxy)
+                        .buildWithDefaults(defaults)))
                 .asyncConfiguration(
                         c -> c.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, Runnable::run))
                 .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry())

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,11 +14,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProxyVariablesTest {
     private static final String HOST = "storage.googleapis.com";
 
+    private final Properties properties = new Properties();
+
     @Test
     void aProxyCanHaveAPassword() {
-        assertThat(ProxyVariables.proxyFor(HOST, Map.of("https_proxy", "http://me:a%40b@proxy:3128/")))
+        assertThat(proxyFor("https", Map.of("https_proxy", "http://me:a%40b@proxy:3128/")))
                 .isEqualTo(new HttpOrigin.Proxy("proxy", 3128, "me", "a@b"));
-        assertThatThrownBy(() -> ProxyVariables.proxyFor(HOST, Map.of("HTTPS_PROXY", "socks5://me:hunter2@proxy")))
+        assertThatThrownBy(() -> proxyFor("https", Map.of("HTTPS_PROXY", "socks5://me:hunter2@proxy")))
                 .hasMessageContaining("HTTPS_PROXY is invalid")
                 .hasMessageNotContaining("hunter2");
     }
@@ -26,11 +30,30 @@ class ProxyVariablesTest {
         "'', false",
         "apis.com, false",
         "*, true",
+        "other|storage.*, true",
         "'localhost, .googleapis.com', true",
         "*.GoogleApis.com, true"
     })
     void exclusionsMatchWholeLabels(String exclusions, boolean isDirect) {
         Map<String, String> environment = Map.of("HTTPS_PROXY", "proxy:3128", "NO_PROXY", exclusions);
-        assertThat(ProxyVariables.proxyFor(HOST, environment) == null).isEqualTo(isDirect);
+        assertThat(proxyFor("https", environment) == null).isEqualTo(isDirect);
+    }
+
+    @Test
+    void theSettingsForHttpsPrecedeThoseForHttp() {
+        Map<String, String> both = Map.of("HTTP_PROXY", "plain:1", "HTTPS_PROXY", "secure:2");
+        assertThat(proxyFor("https", both)).hasToString("secure:2");
+        assertThat(proxyFor("http", both)).hasToString("plain:1");
+        assertThat(proxyFor("https", Map.of("HTTP_PROXY", "plain:1"))).hasToString("plain:1");
+        assertThat(proxyFor("http", Map.of("HTTPS_PROXY", "secure:2"))).isNull();
+
+        properties.setProperty("https.proxyHost", "java");
+        assertThat(proxyFor("https", both)).hasToString("java:443");
+        properties.setProperty("http.nonProxyHosts", "localhost|*.googleapis.com");
+        assertThat(proxyFor("https", both)).isNull();
+    }
+
+    private HttpOrigin.@Nullable Proxy proxyFor(String scheme, Map<String, String> environment) {
+        return ProxyVariables.proxyFor(scheme, HOST, environment, properties);
     }
 }
