@@ -32,7 +32,6 @@ public record HttpReply(int status, HttpHeaders headers, String text) {
             case 200, 307, 408, 409, 425, 499 -> ErrorKind.UNAVAILABLE;
             case 416 -> ErrorKind.CORRUPT;
             case 429 -> ErrorKind.THROTTLED;
-
             default -> status >= 500 || !hasErrorCode ? ErrorKind.UNAVAILABLE : ErrorKind.DENIED;
         };
     }

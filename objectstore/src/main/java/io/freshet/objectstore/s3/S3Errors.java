@@ -105,8 +105,8 @@ public final class S3Errors {
             if (op.equals("read")
                     && response.statusCode() == 404
                     && (code(response) == null || !isNotFound(response))) {
-                return ErrorKind
-                        .DENIED; // a missing bucket or the page of a proxy does not show that the object is lost
+                // A missing bucket or the page of a proxy does not show that the object is lost.
+                return ErrorKind.DENIED;
             }
         }
         return kindOf(error);
