@@ -39,6 +39,9 @@ public final class ProxyVariables {
             HttpOrigin.Proxy proxy = hasProperty
                     ? ofProperties(protocol, properties)
                     : ofVariable(variable, value(environment, variable));
+            if (proxy == null) {
+                continue;
+            }
             LOG.info("Connecting to {} through the proxy {} from {}", host, proxy, hasProperty ? property : variable);
             return proxy;
         }
@@ -57,7 +60,8 @@ public final class ProxyVariables {
                 properties.getProperty(protocol + ".proxyPassword"));
     }
 
-    private static HttpOrigin.Proxy ofVariable(String name, String proxy) {
+    /** An unusable value does not prevent a start, because it may be meant for other programs, and earlier releases ignored it. */
+    private static HttpOrigin.@Nullable Proxy ofVariable(String name, String proxy) {
         try {
             URI url = URI.create(proxy.contains("://") ? proxy : "http://" + proxy);
             if (url.getHost() != null && url.getScheme().equals("http")) {
@@ -73,8 +77,8 @@ public final class ProxyVariables {
         } catch (IllegalArgumentException e) {
             // Reported below, without the value, which can contain a password.
         }
-        throw new FreshetException(
-                ErrorKind.INVALID, name + " is invalid; use http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
+        LOG.warn("Ignoring {} because it is not of the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT", name);
+        return null;
     }
 
     private static boolean isExcluded(String host, String exclusions) {

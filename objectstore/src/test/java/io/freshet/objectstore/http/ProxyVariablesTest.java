@@ -2,7 +2,6 @@
 package io.freshet.objectstore.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import java.util.Properties;
@@ -20,9 +19,13 @@ class ProxyVariablesTest {
     void aProxyCanHaveAPassword() {
         assertThat(proxyFor("https", Map.of("https_proxy", "http://me:a%40b@proxy:3128/")))
                 .isEqualTo(new HttpOrigin.Proxy("proxy", 3128, "me", "a@b"));
-        assertThatThrownBy(() -> proxyFor("https", Map.of("HTTPS_PROXY", "socks5://me:hunter2@proxy")))
-                .hasMessageContaining("HTTPS_PROXY is invalid")
-                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void anUnsupportedProxyIsIgnored() {
+        assertThat(proxyFor("https", Map.of("HTTPS_PROXY", "socks5://proxy"))).isNull();
+        assertThat(proxyFor("https", Map.of("HTTPS_PROXY", "socks5://proxy", "HTTP_PROXY", "plain:1")))
+                .hasToString("plain:1");
     }
 
     @ParameterizedTest
