@@ -141,6 +141,27 @@ final class Brokers implements AutoCloseable {
                             Topic.GROUP_METADATA_TOPIC_NAME, Utils.abs(topic.hashCode()) % OFFSETS_PARTITIONS),
                     replicasFrom(index));
         }
+        reassign(targets);
+    }
+
+    /** Moves only one partition of each topic to the node at {@code index}, as a balancer does. */
+    void move(List<String> topics, int partition, int index) {
+        reassign(topics.stream()
+                .collect(
+                        Collectors.toMap(topic -> new TopicPartition(topic, partition), topic -> replicasFrom(index))));
+    }
+
+    /** Does what Kafka does by itself within five minutes of a broker's return. */
+    void electPreferredLeaders() {
+        await(
+                "the preferred leaders are elected",
+                () -> admin.electLeaders(ElectionType.PREFERRED, null)
+                                .partitions()
+                                .get()
+                        != null);
+    }
+
+    private void reassign(Map<TopicPartition, Optional<NewPartitionReassignment>> targets) {
         await(
                 "the reassignment is accepted",
                 () -> admin.alterPartitionReassignments(targets).all().get() == null);

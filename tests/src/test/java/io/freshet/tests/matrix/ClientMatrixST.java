@@ -117,13 +117,19 @@ class ClientMatrixST {
 
     private void inject(Fault fault, Brokers brokers, List<String> topics) throws Exception {
         if (!brokers.nodes.stream().allMatch(ServerProcess::isAlive)) {
-            begin(Fault.MOVE); // partitions return to the broker, which Kafka does only after five minutes
-            brokers.startAll();
-            awaitRecovery();
+            returnPartitions(brokers);
         }
         switch (fault) {
             case NONE -> {}
-            case MOVE -> move(brokers, topics, 2);
+            case MOVE -> {
+                int index = (brokers.controller() + 2) % brokers.nodes.size();
+                begin(fault);
+                for (int partition = 0; partition < brokers.nodes.size(); partition++) {
+                    brokers.move(topics, partition, index + partition);
+                    awaitRecovery();
+                }
+                move(brokers, topics, 0);
+            }
             case ROLLING_RESTART -> {
                 begin(fault);
                 for (ServerProcess node : brokers.nodes) {
@@ -147,11 +153,16 @@ class ClientMatrixST {
                 Thread.sleep(FREEZE_TIME.toMillis());
                 victim.signal("CONT");
                 awaitRecovery();
-                begin(Fault.MOVE); // partitions return to the broker, as after a kill
-                brokers.startAll();
-                awaitRecovery();
+                returnPartitions(brokers);
             }
         }
+    }
+
+    private void returnPartitions(Brokers brokers) {
+        begin(Fault.MOVE);
+        brokers.startAll();
+        brokers.electPreferredLeaders();
+        awaitRecovery();
     }
 
     /** Moves the groups to the node that is {@code distance} after the active controller, and returns that node. */
