@@ -109,6 +109,9 @@ public final class Routes {
             boolean isRelayed = owner != nodeId && (!zone.isEmpty() || isProxyOf(owner));
             return isRelayed ? new Route(Route.Kind.PROXY, owner) : Route.LOCAL;
         }
+        if (owner != nodeId && mayKeepPreferredReplica(request, zone)) {
+            return new Route(Route.Kind.PROXY, owner);
+        }
         if (!isOn()) {
             return Route.LOCAL;
         }
@@ -123,6 +126,17 @@ public final class Routes {
         return serving == nodeId || (isProxyOf(owner) && !mayRedirect(request, zone, partition, known))
                 ? new Route(Route.Kind.PROXY, owner)
                 : Route.LOCAL;
+    }
+
+    /**
+     * Before version 2.1, librdkafka stays with a preferred read replica for five minutes, even if every fetch fails, unless the leader
+     * changes. Any broker in the consumer's rack therefore serves it, as a follower would in Kafka.
+     */
+    private boolean mayKeepPreferredReplica(KafkaRequest request, String zone) {
+        return request.clientZone().isEmpty()
+                && !zone.isEmpty()
+                && zone.equals(map.get().zoneOf(nodeId))
+                && !isJavaClient(request);
     }
 
     /**

@@ -75,6 +75,21 @@ class RoutesTest {
     }
 
     @Test
+    void aFormerProxyStillServesAConsumerInItsRackUnlessThatIsTheJavaClient() {
+        KafkaRequest fetch = cluster.request(new FetchRequest(new FetchRequestData(), (short) 11), "", "1");
+        KafkaRequest librdkafka = from(new ClientInformation("librdkafka", "2.0.2"), fetch);
+        KafkaRequest java = from(new ClientInformation("apache-kafka-java", "4.3.1"), fetch);
+
+        cluster.set("2", "broker.drained", "true");
+        assertThat(proxy.of(librdkafka, "b", PARTITION)).isEqualTo(FOR_OWNER);
+        cluster.set("zone.routing", "off");
+        assertThat(proxy.of(librdkafka, "b", PARTITION)).isEqualTo(FOR_OWNER);
+        assertThat(proxy.of(librdkafka, "c", PARTITION)).isEqualTo(Route.LOCAL);
+        assertThat(owner.of(librdkafka, "a", PARTITION)).isEqualTo(Route.LOCAL);
+        assertThat(proxy.of(java, "b", PARTITION)).isEqualTo(Route.LOCAL);
+    }
+
+    @Test
     void neverRejectsRecordsThatAreNotAcknowledged() {
         assertThat(produce(owner, "b", 0, "1")).isEqualTo(Route.LOCAL);
         assertThat(produce(proxy, "c", 0, "2")).isEqualTo(FOR_OWNER);
@@ -91,20 +106,7 @@ class RoutesTest {
     void neverRedirectsAProducerThatMayBeKafkajs() {
         ProduceRequest body = new ProduceRequest(new ProduceRequestData().setAcks((short) -1), (short) 7);
         KafkaRequest named = cluster.request(body, "b", "1");
-        KafkaRequest unnamed = new DelegatingRequest(named) {
-            @Override
-            public RequestContext context() {
-                return new RequestContext(
-                        header(),
-                        connectionId(),
-                        clientAddress(),
-                        principal(),
-                        named.context().listenerName,
-                        SecurityProtocol.PLAINTEXT,
-                        ClientInformation.EMPTY,
-                        false);
-            }
-        };
+        KafkaRequest unnamed = from(ClientInformation.EMPTY, named);
 
         assertThat(owner.of(unnamed, "b", PARTITION)).isEqualTo(Route.LOCAL);
         assertThat(proxy.of(unnamed, "b", PARTITION)).isEqualTo(FOR_OWNER);
@@ -119,6 +121,23 @@ class RoutesTest {
         }
         assertThat(redirects.allows(-1, "", 0)).isFalse();
         assertThat(redirects.allows(-1, "", 11_000_000_000L)).isTrue();
+    }
+
+    private static KafkaRequest from(ClientInformation software, KafkaRequest request) {
+        return new DelegatingRequest(request) {
+            @Override
+            public RequestContext context() {
+                return new RequestContext(
+                        header(),
+                        connectionId(),
+                        clientAddress(),
+                        principal(),
+                        request.context().listenerName,
+                        SecurityProtocol.PLAINTEXT,
+                        software,
+                        false);
+            }
+        };
     }
 
     private int attemptsUntil(Route expected, IntFunction<Route> request) {
