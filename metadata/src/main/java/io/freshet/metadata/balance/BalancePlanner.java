@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * cluster more even, so there is an end. The moves of {@link ZonePlanner} come first.
  *
  * <p>Producers without idempotence can lose, duplicate or reorder records whenever a leader changes. Their partitions therefore move only to even out partition counts,
- * as in Kafka's preferred leader election.
+ * as in Kafka's preferred leader election. So do those of the offsets topic, because a new coordinator makes commits fail in some clients.
  */
 public final class BalancePlanner {
     /** Below this, a gain is an error of rounding. */
@@ -58,6 +58,10 @@ public final class BalancePlanner {
     private final List<List<Led>> movable = new ArrayList<>();
     private final List<Led> partitions;
     private final Set<Uuid> nonIdempotentTopics;
+
+    /** The topics that move only to even out partition counts. */
+    private final Set<Uuid> countOnlyTopics;
+
     private final Set<Led> oversized = new HashSet<>();
     private final List<BalancePlan.BrokerLoad> loads = new ArrayList<>();
     private final boolean[][] isTriggered;
@@ -71,13 +75,18 @@ public final class BalancePlanner {
                 .toList();
         this.partitions = cluster.partitions();
         this.nonIdempotentTopics = cluster.nonIdempotentTopics();
+        this.countOnlyTopics = new HashSet<>(nonIdempotentTopics);
+        partitions.stream()
+                .filter(led -> led.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
+                .findAny()
+                .ifPresent(led -> countOnlyTopics.add(led.topicId()));
         this.evenness = new BalanceScore(brokers, tolerance);
         this.isTriggered = new boolean[RESOURCES.length][brokers.size()];
         this.layout = new ZoneLayout(brokers, tolerance);
         addPartitions();
         evenness.fix(layout);
         this.areZonesComplete = !layout.isAnyMisplaced()
-                || new ZonePlanner(brokers, evenness, layout, moves, maxMoves).plan(partitions, nonIdempotentTopics);
+                || new ZonePlanner(brokers, evenness, layout, moves, maxMoves).plan(partitions, countOnlyTopics);
         if (!moves.isEmpty()) {
             movable.forEach(list -> list.removeIf(moves::containsKey));
         }
@@ -284,8 +293,8 @@ public final class BalancePlanner {
                     if (gain <= NO_GAIN
                             || oversized.contains(partition) != withOversized
                             || !layout.allows(partition, target)
-                            || (isNonIdempotent(partition) && !evensCounts(from, to))
-                            || (!nonIdempotentTopics.isEmpty() && upsetsCounts(from, to))) {
+                            || (isCountOnly(partition) && !evensCounts(from, to))
+                            || (!countOnlyTopics.isEmpty() && upsetsCounts(from, to))) {
                         continue;
                     }
                     double score = gain * preference(partition, target) * penalty(partition, from, to);
@@ -299,8 +308,8 @@ public final class BalancePlanner {
         return best;
     }
 
-    private boolean isNonIdempotent(Led partition) {
-        return nonIdempotentTopics.contains(partition.topicId());
+    private boolean isCountOnly(Led partition) {
+        return countOnlyTopics.contains(partition.topicId());
     }
 
     /** Whether the move reduces an imbalance of partition counts that existed before this plan. */
@@ -311,7 +320,7 @@ public final class BalancePlanner {
                         || wants(count, to, -evenness.deviation(count, to)));
     }
 
-    /** Whether the move unbalances partition counts, which the next plan could fix with topics without idempotence. */
+    /** Whether the move unbalances partition counts, which the next plan could fix with {@link #countOnlyTopics}. */
     private boolean upsetsCounts(int from, int to) {
         Resource count = Resource.PARTITIONS;
         return evenness.sum(count, from) <= evenness.sum(count, to) + 1
@@ -323,7 +332,8 @@ public final class BalancePlanner {
         boolean concentrates = layout.spreadGain(
                         partition, brokers.get(from).id(), brokers.get(to).id())
                 < 0;
-        return (concentrates ? CONCENTRATION_PENALTY : 1) * (isNonIdempotent(partition) ? NON_IDEMPOTENT_PENALTY : 1);
+        return (concentrates ? CONCENTRATION_PENALTY : 1)
+                * (nonIdempotentTopics.contains(partition.topicId()) ? NON_IDEMPOTENT_PENALTY : 1);
     }
 
     /** Brokers that a move may be made for. */
@@ -412,7 +422,7 @@ public final class BalancePlanner {
 
     /** A few of all sizes. */
     private List<Led> sample(List<Led> candidates, Resource resource) {
-        List<Led> all = candidates.stream().filter(led -> !isNonIdempotent(led)).toList();
+        List<Led> all = candidates.stream().filter(led -> !isCountOnly(led)).toList();
         if (all.size() <= SWAP_CANDIDATES) {
             return all;
         }

@@ -57,7 +57,7 @@ final class ZonePlanner {
     }
 
     /** Returns false if the limit on moves left some out. */
-    boolean plan(List<Led> partitions, Set<Uuid> nonIdempotentTopics) {
+    boolean plan(List<Led> partitions, Set<Uuid> countOnlyTopics) {
         List<Led> movable = partitions.stream()
                 .filter(led -> led.isMovable() && indexes.containsKey(led.leader()))
                 .sorted(Comparator.comparingDouble((Led led) -> -led.load().bytesIn())
@@ -65,7 +65,7 @@ final class ZonePlanner {
                 .toList();
         for (Led partition : movable) {
             if (!layout.isBound(partition)) {
-                if (!nonIdempotentTopics.contains(partition.topicId())) {
+                if (!countOnlyTopics.contains(partition.topicId())) {
                     free.get(indexOf(partition)).add(partition);
                 }
             } else if (isComplete && !layout.allows(partition, partition.leader())) {

@@ -168,6 +168,27 @@ class BalancePlannerTest {
     }
 
     @Test
+    void groupCoordinatorsMoveForPartitionCountsButNotForTheLoadOfOtherTopics() {
+        Uuid offsets = new Uuid(8, 8);
+        List<Led> partitions = IntStream.range(0, 69)
+                .mapToObj(i -> i < 18
+                        ? led(i, 1 + i % 3, i % 3 == 0 ? MIB : 1024)
+                        : new Led(offsets, "__consumer_offsets", i, 1 + i % 3, Load.NONE, true, List.of()))
+                .toList();
+        for (int round = 0; round < 3; round++) {
+            ClusterLoad cluster = new ClusterLoad(brokers(3), partitions);
+            BalancePlan plan = BalancePlanner.plan(cluster, TOLERANCE, 1000);
+            assertThat(plan.moves()).noneMatch(move -> move.topicId().equals(offsets));
+            assertThat(plan.leftOver()).isEmpty();
+            partitions = after(cluster, plan.moves()).partitions();
+        }
+
+        assertThat(BalancePlanner.plan(new ClusterLoad(brokers(4), partitions), TOLERANCE, 1000)
+                        .moves())
+                .anyMatch(move -> move.topicId().equals(offsets));
+    }
+
+    @Test
     void fillsANewBroker() {
         List<Led> partitions = new ArrayList<>();
         for (int i = 0; i < 90; i++) {
