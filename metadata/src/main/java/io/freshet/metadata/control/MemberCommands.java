@@ -10,9 +10,11 @@ import io.freshet.metadata.record.MemberRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -153,7 +155,19 @@ final class MemberCommands {
             throw new InvalidRequestException("Broker " + brokerId
                     + " still has an active session; stop the broker and retry after its session has expired");
         }
-        return Decision.of(List.of(unregistration(known)), true);
+        // The next broker with this ID is a new one, and must receive partitions.
+        List<ApiMessageAndVersion> records =
+                new ArrayList<>(drain(state, brokerId, false).records());
+        if (MemberState.isDrainedByConfig(state.image(), brokerId)) {
+            ConfigRecord removal = new ConfigRecord()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(Integer.toString(brokerId))
+                    .setName(MemberState.DRAINED_CONFIG)
+                    .setValue(null);
+            records.add(new ApiMessageAndVersion(removal, (short) 0));
+        }
+        records.add(unregistration(known));
+        return Decision.of(records, true);
     }
 
     static ApiMessageAndVersion unregistration(BrokerRegistration known) {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -132,6 +133,25 @@ class AbsentBrokersTest implements Clock {
         pass(2 * FORGET_MS);
         assertThat(registered()).containsExactly(1, 2);
         assertThat(state.manifests().member(2).orElseThrow().isDrained()).isTrue();
+    }
+
+    @Test
+    void aBrokerThatReusesTheIdOfAnUnregisteredOneIsNotDrained() {
+        start();
+        join(2, "s3");
+        commit(controller.drainBroker(2, true));
+        commit(controller.legacyAlterConfigs(
+                Map.of(new ConfigResource(ConfigResource.Type.BROKER, "2"), Map.of("broker.drained", "true")), false));
+        assertThat(MemberState.isDrainedByConfig(state.image(), 2)).isTrue();
+        running.remove(2);
+        pass(2 * SESSION_MS);
+
+        commit(controller.unregisterBroker(2));
+        join(2, "s3");
+
+        assertThat(BrokerEligibility.isDrained(
+                        state.image(), state.manifests().member(2).orElseThrow(), 2))
+                .isFalse();
     }
 
     @Test
