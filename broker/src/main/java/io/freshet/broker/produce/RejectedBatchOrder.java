@@ -84,16 +84,7 @@ final class RejectedBatchOrder {
     private void requireOrder(ProducerBatch batch, Source source, Partition log, long nowNs) {
         Rejection earlier = rejections.get(source);
         if (earlier != null && batch.follows(earlier.sequence) && !isKnown(source, log)) {
-            Blocked blocked = earlier.blocked;
-            if (blocked == null || (batch.sequence() != blocked.sequence && !batch.follows(blocked.sequence))) {
-                rejections.replace(
-                        source,
-                        earlier,
-                        new Rejection(
-                                earlier.sequence, earlier.atNs, earlier.serial, new Blocked(batch.sequence(), nowNs)));
-            } else if (batch.sequence() == blocked.sequence
-                    && nowNs - blocked.sinceNs >= ABANDONED_NS
-                    && earlier.atNs - log.openedNanos() < 0) {
+            if (hasWaitedInVain(batch, source, earlier, nowNs) && earlier.atNs - log.openedNanos() < 0) {
                 return; // librdkafka drops its batches while a topic is deleted, and then continues its sequence.
             }
             throw mustResend(source, earlier, log);
@@ -104,15 +95,32 @@ final class RejectedBatchOrder {
      * Call it when {@code log} has found {@code batch} out of order. After that error, librdkafka resends all its unacknowledged batches
      * under a new epoch, which duplicates those that were appended.
      *
-     * @throws NotLeaderOrFollowerException if the cause is a batch that this broker has just rejected
+     * @throws NotLeaderOrFollowerException if the cause is a batch that this broker has rejected
      */
     void requireNoEarlierRejection(ProducerBatch batch, Partition log, long nowNs) {
         for (Source source : List.of(byName(batch, log), byId(batch, log))) {
             Rejection earlier = rejections.get(source);
-            if (earlier != null && batch.follows(earlier.sequence) && nowNs - earlier.atNs < ABANDONED_NS) {
+            if (earlier != null && batch.follows(earlier.sequence) && !hasWaitedInVain(batch, source, earlier, nowNs)) {
                 throw mustResend(source, earlier, log);
             }
         }
+    }
+
+    /**
+     * Records that {@code batch} waits for {@code earlier}, and returns whether the producer seems to have dropped that one. The age of the
+     * rejection does not tell: {@code batch} may have been held, or the entry may date from before the partition moved away and back.
+     */
+    private boolean hasWaitedInVain(ProducerBatch batch, Source source, Rejection earlier, long nowNs) {
+        Blocked blocked = earlier.blocked;
+        if (blocked == null || (batch.sequence() != blocked.sequence && !batch.follows(blocked.sequence))) {
+            rejections.replace(
+                    source,
+                    earlier,
+                    new Rejection(
+                            earlier.sequence, earlier.atNs, earlier.serial, new Blocked(batch.sequence(), nowNs)));
+            return false;
+        }
+        return batch.sequence() == blocked.sequence && nowNs - blocked.sinceNs >= ABANDONED_NS;
     }
 
     private static NotLeaderOrFollowerException mustResend(Source source, Rejection earlier, Partition log) {

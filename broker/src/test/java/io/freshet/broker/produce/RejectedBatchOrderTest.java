@@ -63,6 +63,28 @@ class RejectedBatchOrderTest {
     }
 
     @Test
+    void aGapIsRetriableAfterThePartitionHasMovedAwayAndBack() {
+        rejectedBatches.failed(batch(7, 1), Errors.NOT_LEADER_OR_FOLLOWER, 0);
+        long backNs = TimeUnit.SECONDS.toNanos(30);
+        rejectedBatches.failed(batch(7, 50), Errors.NOT_LEADER_OR_FOLLOWER, backNs);
+
+        assertThatThrownBy(() -> rejectedBatches.requireNoEarlierRejection(batch(7, 51), log, backNs))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+    }
+
+    @Test
+    void aGapIsRetriableUntilTheBatchAfterItHasBeenResentForAWhile() {
+        rejectedBatches.failed(batch(7, 1), Errors.REQUEST_TIMED_OUT, 0);
+        long releasedNs = TimeUnit.SECONDS.toNanos(20);
+
+        assertThatThrownBy(() -> rejectedBatches.requireNoEarlierRejection(batch(7, 2), log, releasedNs))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+        assertThatCode(() -> rejectedBatches.requireNoEarlierRejection(
+                        batch(7, 2), log, releasedNs + RejectedBatchOrder.ABANDONED_NS))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
     void sequenceNumbersWrapAround() {
         rejectedBatches.failed(batch(7, Integer.MAX_VALUE), Errors.REQUEST_TIMED_OUT, 0);
 
