@@ -7,6 +7,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -94,9 +95,19 @@ public final class EndOfService {
         }
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The metadata engine failed (" + error.getMessage()
+                "The metadata engine failed (" + error.getMessage() + diskError(error)
                         + "). Check the preceding log entries and the disk, and then restart the node",
                 error);
+    }
+
+    /** Kafka's messages name the file, and only their causes say that the disk is full. */
+    private static String diskError(Throwable error) {
+        for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException) {
+                return ": " + cause;
+            }
+        }
+        return "";
     }
 
     /** The node ends when its registration is over. */

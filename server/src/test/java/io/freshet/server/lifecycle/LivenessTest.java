@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.common.runtime.Threads;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -101,5 +102,16 @@ class LivenessTest {
         end.watchMetadata(CompletableFuture.completedFuture(new IllegalStateException("disk")));
 
         assertThat(health.notLiveReason().orElseThrow()).contains("The metadata engine failed");
+    }
+
+    @Test
+    void aFailedMetadataEngineNamesTheErrorOfItsDisk() {
+        EndOfService end = new EndOfService(reason -> {});
+        end.reportTo(health.liveness());
+
+        end.watchMetadata(CompletableFuture.completedFuture(
+                new IllegalStateException("Error while appending", new IOException("No space left on device"))));
+
+        assertThat(health.notLiveReason().orElseThrow()).contains("Error while appending", "No space left on device");
     }
 }
