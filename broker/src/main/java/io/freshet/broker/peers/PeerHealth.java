@@ -61,7 +61,7 @@ public final class PeerHealth {
                             id,
                             "cannot connect to broker " + id + " on listener " + listener + " ("
                                     + FreshetException.of(failure).getMessage()
-                                    + "). Check advertised.listeners, the network, and the listener's TLS and SASL settings");
+                                    + "). If it is running, check advertised.listeners, the network, and the listener's TLS and SASL settings");
                 } else if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
                     failed(
                             id,
