@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -152,7 +152,8 @@ final class ProducerStates {
 
     /**
      * The first data of a transaction come with the guard of a verification, later ones belong to a transaction that this
-     * partition knows. Anything else would begin a transaction that its coordinator never ends.
+     * partition knows. Anything else would begin a transaction that its coordinator never ends. The error is
+     * retriable, because a valid request also lacks the guard if the partition was reopened or created while it waited.
      */
     private void checkTransaction(RecordBatch batch, VerificationGuard guard) {
         if (hasTransaction(batch.producerId(), batch.producerEpoch())) {
@@ -165,9 +166,8 @@ final class ProducerStates {
         if (manager.producerStateManagerConfig().transactionVerificationEnabled()
                 && !batch.isControlBatch()
                 && !expected.verify(guard)) {
-            throw new InvalidTxnStateException("Producer " + batch.producerId() + " with epoch " + batch.producerEpoch()
-                    + " has no ongoing transaction that includes this partition. Abort the transaction and"
-                    + " retry.");
+            throw new NotEnoughReplicasException("The transaction of producer " + batch.producerId() + " with epoch "
+                    + batch.producerEpoch() + " must be verified with its coordinator again; retry");
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -105,9 +105,9 @@ class PartitionTest {
 
     @Test
     void aTransactionBeginsWithTheGuardOfItsVerificationOnly() {
-        assertThatThrownBy(() -> append(partition, transactional(0, 0))).isInstanceOf(InvalidTxnStateException.class);
+        assertThatThrownBy(() -> append(partition, transactional(0, 0))).isInstanceOf(NotEnoughReplicasException.class);
         VerificationGuard guard = partition.beginVerification(9, (short) 0, 0, true);
-        assertThatThrownBy(() -> append(partition, transactional(0, 0))).isInstanceOf(InvalidTxnStateException.class);
+        assertThatThrownBy(() -> append(partition, transactional(0, 0))).isInstanceOf(NotEnoughReplicasException.class);
         assertThat(partition.logEndOffset()).isZero();
 
         begin(transactional(0, 0), guard);
@@ -125,7 +125,7 @@ class PartitionTest {
                 .isInstanceOf(InvalidProducerEpochException.class);
         assertThatThrownBy(() -> begin(transactional(1, 0), guard))
                 .as("the next transaction has not been verified")
-                .isInstanceOf(InvalidTxnStateException.class);
+                .isInstanceOf(NotEnoughReplicasException.class);
     }
 
     @Test

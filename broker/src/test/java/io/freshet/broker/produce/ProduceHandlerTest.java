@@ -501,6 +501,24 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void aTransactionContinuesIfItsPartitionIsReopenedDuringTheVerification() {
+        FakeRequest first = transactional(0);
+        ScriptedStream reopened = new ScriptedStream(4);
+        partition = fixture.open(reopened);
+        FakeRequest second = transactional(1);
+        verifications.forEach(verification -> verification.complete(Map.of()));
+
+        assertThat(codes(first)).containsExactly(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(codes(second)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(partition.logEndOffset()).isZero();
+
+        FakeRequest retry = transactional(0);
+        verifications.get(2).complete(Map.of());
+        reopened.durable(1);
+        assertThat(codes(retry)).containsExactly(Errors.NONE);
+    }
+
+    @Test
     void recordsThatTheCoordinatorDoesNotKnowOfAreRejected() {
         FakeRequest late = transactional(0);
         verifications.get(0).complete(Map.of(new TopicPartition("t", 0), Errors.INVALID_PRODUCER_EPOCH));
