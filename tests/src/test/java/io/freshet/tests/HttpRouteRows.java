@@ -82,6 +82,7 @@ final class HttpRouteRows {
             send("POST", "/api/storage/audit", "{}", superUser(200)),
             send("POST", "/api/storage/repairs", "{}", superUser(400)),
             send("POST", "/api/storage/repairs/ids", "{}", superUser(200)),
+            send("POST", "/api/storage/repairs/suspects", "{}", superUser(400)),
             send("POST", "/api/storage/restores", "{}", superUser(400)),
             send("POST", "/api/storage/restores/objects", "{}", superUser(400)),
             send("POST", "/api/storage/restores/finish", "{}", superUser(400)),

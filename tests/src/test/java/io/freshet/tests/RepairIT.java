@@ -80,6 +80,24 @@ class RepairIT {
         }
     }
 
+    @Test
+    void damageThatOnlyADeepRepairFindsIsReportedUntilItIsRepaired() throws Exception {
+        fixture.settings.put("storage.audit.requests.per.second", "0");
+        try (EmbeddedServer server = fixture.start("original")) {
+            write(server, "first", "second");
+            fixture.backup().success();
+            flip(objectWith("original-store", "first"), 100);
+
+            assertThat(fixture.run("fsck", "--deep", "--http", server.http()).failure())
+                    .contains("storage repair --deep");
+            assertThat(repair(server, "--deep").failure()).contains("--deep --from BACKUP", "--deep --accept-loss");
+            awaitDamaged(server, 1);
+            assertThat(repair(server, "--from", fixture.uri("backup")).success())
+                    .contains("No record was lost");
+            awaitDamaged(server, 0);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"async", "sync"})
     @Slow.Storage

@@ -10,13 +10,16 @@ import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Rebuild;
 import io.freshet.recovery.RebuiltNode;
 import io.freshet.server.inspect.StorageResponses;
+import io.freshet.storage.inspect.Finding;
 import io.freshet.tables.api.TableBrokerKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -163,6 +166,12 @@ final class FsckCommand implements Callable<Integer> {
             print.text(
                     "%d findings, %d warnings",
                     report.findingCount(), report.warnings().size());
+        }
+        Set<Finding.Kind> kinds = report.findings().stream().map(Finding::kind).collect(Collectors.toSet());
+        if (kinds.contains(Finding.Kind.DAMAGED) || kinds.contains(Finding.Kind.MISSING)) {
+            print.text(
+                    "To list the affected records, run bin/freshet storage repair%s",
+                    kinds.contains(Finding.Kind.DAMAGED) ? " --deep" : "");
         }
     }
 

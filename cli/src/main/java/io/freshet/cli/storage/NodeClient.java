@@ -161,6 +161,14 @@ final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
         return get("/damaged", RepairRoutes.ObjectIds.class).objectIds();
     }
 
+    /** A broker tracks no more objects than one page. */
+    @Override
+    public void suspect(List<Long> objectIds) {
+        RepairRoutes.ObjectIds first =
+                new RepairRoutes.ObjectIds(objectIds.stream().limit(PAGE).toList());
+        request("/api/storage/repairs/suspects", first, JsonNode.class);
+    }
+
     @Override
     public Map<Long, String> partitionNames() {
         Map<Long, String> names = new HashMap<>();

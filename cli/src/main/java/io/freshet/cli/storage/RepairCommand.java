@@ -104,6 +104,7 @@ final class RepairCommand implements Callable<Integer> {
         if (report.lost().stream().anyMatch(lost -> lost.partition().startsWith("__"))) {
             print.text(
                     "Groups and transactional producers lose this state when their coordinator next moves or restarts."
+                            + " Save the group offsets now with kafka-consumer-groups.sh --describe --all-groups."
                             + " After the repair, restart the brokers one by one, and then those clients.");
         }
         if (!report.lost().isEmpty()) {
@@ -114,6 +115,8 @@ final class RepairCommand implements Callable<Integer> {
         if (!report.auditFailure().isEmpty()) {
             print.text("The copies of the metadata were not repaired: %s", report.auditFailure());
         }
+        // Without it, the next run could miss the damage that this one has found.
+        String again = deep ? "--deep " : "";
         boolean isOnlyObjects = report.wals().isEmpty() && report.auditFailure().isEmpty();
         if (!isOnlyObjects && (acceptLoss || report.lost().isEmpty())) {
             print.text(
@@ -133,16 +136,17 @@ final class RepairCommand implements Callable<Integer> {
         } else if (!report.damagedTables().isEmpty()
                 && (acceptLoss || report.lost().isEmpty())) {
             print.text(
-                    "These tables remain damaged: %s. Copy their files back with --from BACKUP or from elsewhere, or follow \"Lost files\" in docs/operations/tables.md.",
-                    String.join(", ", report.damagedTables()));
+                    "These tables remain damaged: %s. Copy their files back with %s--from BACKUP or from elsewhere, or follow \"Lost files\" in docs/operations/tables.md.",
+                    String.join(", ", report.damagedTables()), again);
         } else if (report.lost().isEmpty()) {
-            print.text("All their records are intact, so --accept-loss repairs them without a loss.");
+            print.text("All their records are intact, so %s--accept-loss repairs them without a loss.", again);
         } else {
             print.text(
-                    "%s, or leave a gap at these offsets with --accept-loss.",
+                    "%s, or leave a gap at these offsets with %s--accept-loss.",
                     from == null
-                            ? "Copy the objects back with --from BACKUP"
-                            : "The backup has no intact copy. Restore one from elsewhere");
+                            ? "Copy the objects back with " + again + "--from BACKUP"
+                            : "The backup has no intact copy. Restore one from elsewhere",
+                    again);
         }
     }
 

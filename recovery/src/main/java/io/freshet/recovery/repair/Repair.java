@@ -142,6 +142,8 @@ public final class Repair {
                     options.scratch,
                     cluster::reserveObjectId,
                     written -> commit(written.object().objectId(), written.removed()));
+        } else {
+            cluster.suspect(List.copyOf(ids(objects, false)));
         }
         return new Report(all, lost, tables, wals, audit.failure(), writes && areOthersIntact);
     }

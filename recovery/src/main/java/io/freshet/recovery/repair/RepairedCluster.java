@@ -11,6 +11,9 @@ public interface RepairedCluster extends NodeStorage {
     /** The objects that brokers have found to be damaged. */
     List<Long> damagedObjects();
 
+    /** Has a broker verify these objects soon, so that its status and later repairs include the damaged ones. */
+    void suspect(List<Long> objectIds);
+
     /** {@code topic-partition} by stream ID, for the topics that the user can describe. */
     Map<Long, String> partitionNames();
 

@@ -70,6 +70,11 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                 Permission.cluster(AclOperation.ALTER),
                 HttpRoutes.jsonOn(
                         Runnable::run, call -> audit.auditMetadata(true).handle(this::audited)));
+        // Likewise, it only has these objects verified early.
+        routes.post(
+                "/api/storage/repairs/suspects",
+                Permission.cluster(AclOperation.ALTER),
+                HttpRoutes.jsonOn(Runnable::run, this::suspect));
         routes.post(
                 "/api/storage/repairs/ids",
                 ALTER,
@@ -105,6 +110,16 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                         .flatMap(found -> found.objectIds.stream())
                         .distinct()
                         .toList()));
+    }
+
+    private CompletableFuture<ObjectIds> suspect(HttpCall call) {
+        ObjectIds found = PeerRequest.decode(ByteBuffer.wrap(call.request().body()), ObjectIds.class);
+        if (found == null || found.objectIds == null || found.objectIds.stream().anyMatch(id -> id == null || id < 1)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "The request has no valid object IDs; use bin/freshet storage repair");
+        }
+        found.objectIds.forEach(audit::suspect);
+        return CompletableFuture.completedFuture(found);
     }
 
     private CompletableFuture<Outcome> repair(HttpCall call) {
