@@ -214,6 +214,34 @@ class RestoreTopicIT {
         fixture.run("fsck", "--deep", "--http", server.http()).success();
     }
 
+    @Test
+    void aMistakenLogCompactionIsNotRestoredWithTheRecords() throws Exception {
+        fixture.settings.put("undo.retention.ms", "3600000");
+        start();
+        clients.createTopic("events", 1, Map.of("retention.ms", "86400000"));
+        try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
+            send(producer, "events", 0, "twice");
+            send(producer, "events", 0, "twice");
+        }
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, "events"),
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        fixture.awaitMirrored(admin);
+        backUp("twice");
+
+        assertThat(restore("events", "--as", "copy").success())
+                .contains("cleanup.policy was compact", "retention.ms was 86400000");
+        assertThat(read("copy")).containsOnlyKeys("0@0", "0@1");
+        assertThat(config("copy", "cleanup.policy")).isEqualTo("delete");
+
+        stop();
+        assertThat(fixture.restore("restored").success()).contains("for these topics: events.");
+        start();
+    }
+
     private String begin() throws Exception {
         return post("", new TopicRestoreCommandTypes.Begin("raced", List.of(0L), 1, 0, 0, Map.of()));
     }

@@ -29,9 +29,18 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** A topic as one point of a backup has it. */
+/**
+ * A topic as one point of a backup has it.
+ *
+ * @param isNewlyCompacted whether undo still protected its records against a recent change to log compaction
+ */
 record TopicInBackup(
-        BackupPoint point, List<Log> logs, int replicationFactor, int leaderEpoch, Map<String, String> configs) {
+        BackupPoint point,
+        List<Log> logs,
+        int replicationFactor,
+        int leaderEpoch,
+        Map<String, String> configs,
+        boolean isNewlyCompacted) {
     private static final int PAGE = 1000;
 
     /** A partition, with its segments from the log start offset on. */
@@ -105,9 +114,13 @@ record TopicInBackup(
                             logs(state, deleted.topicId(), deleted.partitions()),
                             deleted.replicationFactor(),
                             deleted.leaderEpoch(),
-                            deleted.configs()));
+                            deleted.configs(),
+                            UndoRenewal.isNewlyCompacted(
+                                    state, deleted.topicId(), deleted.partitions(), deleted.configs())));
         }
         Collection<PartitionRegistration> partitions = topic.partitions().values();
+        Map<String, String> configs =
+                state.image().configs().configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name));
         return Optional.of(new TopicInBackup(
                 point,
                 logs(state, topic.id(), partitions.size()),
@@ -119,7 +132,8 @@ record TopicInBackup(
                         .mapToInt(partition -> partition.leaderEpoch)
                         .max()
                         .orElse(0),
-                state.image().configs().configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name))));
+                configs,
+                UndoRenewal.isNewlyCompacted(state, topic.id(), partitions.size(), configs)));
     }
 
     private static List<Log> logs(MirroredState state, Uuid topicId, int partitions) {

@@ -102,7 +102,7 @@ public final class TopicRestore {
                 topic.replicationFactor(),
                 topic.leaderEpoch(),
                 topic.sizeBytes(),
-                adjusted(topic.configs()));
+                adjusted(topic));
         Finish copied;
         try {
             copied = copy(topic, begin, List.of(backup), Map.of());
@@ -126,10 +126,18 @@ public final class TopicRestore {
                 notes);
     }
 
-    private Map<String, String> adjusted(Map<String, String> original) {
+    private Map<String, String> adjusted(TopicInBackup topic) {
+        Map<String, String> original = topic.configs();
         Map<String, String> configs = new TreeMap<>(original);
+        if (topic.isNewlyCompacted()) {
+            configs.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
+            notes.add(
+                    "Log compaction was enabled shortly before this point, and is now off, so that it does not remove the restored records."
+                            + " If it was intended, enable it again with bin/kafka-configs.sh: cleanup.policy was "
+                            + original.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "not set") + ".");
+        }
         List<String> lifted = new ArrayList<>();
-        if (original.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
+        if (configs.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
                 .contains(TopicConfig.CLEANUP_POLICY_DELETE)) {
             for (String key : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)) {
                 if (!"-1".equals(configs.put(key, "-1"))) {

@@ -9,9 +9,15 @@ import io.freshet.metadata.undo.UndoCodec;
 import io.freshet.metadata.undo.UndoEntry;
 import io.freshet.metadata.undo.UndoState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
@@ -40,10 +46,44 @@ record UndoRenewal(List<ApiMessageAndVersion> records, List<String> notes) {
                         undo.all(DeletedTopic.class).map(topic -> topic.keptUntil(untilMs)),
                         undo.all(KeptRecords.class).map(kept -> kept.keptUntil(untilMs)))
                 .flatMap(entries -> entries);
-        return new UndoRenewal(
-                renewed.map(UndoCodec::put).toList(),
-                List.of("The " + undo.all(DeletedTopic.class).count()
-                        + " deleted topics of the point, and the records that retention removes, are kept until "
-                        + Instant.ofEpochMilli(untilMs) + "; see bin/freshet topic deleted."));
+        List<String> notes = new ArrayList<>();
+        notes.add("The " + undo.all(DeletedTopic.class).count()
+                + " deleted topics of the point, and the records that retention removes, are kept until "
+                + Instant.ofEpochMilli(untilMs) + "; see bin/freshet topic deleted.");
+        List<String> compacted = newlyCompacted(state);
+        if (!compacted.isEmpty()) {
+            notes.add(
+                    "Log compaction was enabled shortly before the point for these topics: "
+                            + String.join(", ", compacted)
+                            + ". If that was a mistake, set cleanup.policy back as soon as the cluster starts, or restore an earlier point.");
+        }
+        return new UndoRenewal(renewed.map(UndoCodec::put).toList(), notes);
+    }
+
+    private static List<String> newlyCompacted(MirroredState state) {
+        return state.image().topics().topicsById().values().stream()
+                .filter(topic -> isNewlyCompacted(
+                        state,
+                        topic.id(),
+                        topic.partitions().size(),
+                        state.image()
+                                .configs()
+                                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))))
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+    }
+
+    /** Whether log compaction was enabled recently for a topic that had records. The mark remains if the change is reverted. */
+    static boolean isNewlyCompacted(MirroredState state, Uuid topicId, int partitions, Map<String, String> configs) {
+        String policy = configs.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+        boolean isCompacted = policy == null
+                ? !state.undo().defaults().isApplied()
+                : policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        return isCompacted
+                && state.undo()
+                        .compacted(topicId)
+                        .filter(mark -> IntStream.range(0, partitions).anyMatch(index -> mark.limitBytes(index) > 0))
+                        .isPresent();
     }
 }
