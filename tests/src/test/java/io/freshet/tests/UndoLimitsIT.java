@@ -179,6 +179,9 @@ class UndoLimitsIT {
                         .get()
                         .offset())
                 .isEqualTo(2);
+        assertThat(outcomes.toString()).doesNotContain("deleted again");
+        assertThat(topic(0, "undelete --replace first").get("warnings").toString())
+                .contains("deleted again");
         assertThat(topic(0, "purge first second").get("results")).hasSize(2);
     }
 

@@ -123,6 +123,8 @@ public final class UndoCommands {
             check.require(AclOperation.DELETE, name);
         }
         Uuid replacedId = existing == null ? Uuid.ZERO_UUID : existing.id();
+        boolean replacesUndeleted =
+                metadata.undo().get(Lineage.class, replacedId).isPresent();
         TopicControllers controllers = context.topics().controllers();
         return (caller instanceof KafkaRequest request ? controllers.of(request) : controllers.direct())
                 .undeleteTopic(new UndoCommandTypes.Undelete(
@@ -138,7 +140,7 @@ public final class UndoCommands {
                         successor(deleted, name).toString(),
                         Deleted.of(deleted),
                         existing != null,
-                        warnings(deleted, name, matching.size())));
+                        warnings(deleted, name, matching.size(), replacesUndeleted)));
     }
 
     private Map<String, String> afterRename(Caller caller, DeletedTopic deleted, String name) {
@@ -176,8 +178,13 @@ public final class UndoCommands {
                 .topicId();
     }
 
-    private List<String> warnings(DeletedTopic deleted, String name, int matches) {
+    private List<String> warnings(DeletedTopic deleted, String name, int matches, boolean replacesUndeleted) {
         List<String> warnings = new ArrayList<>();
+        if (replacesUndeleted) {
+            warnings.add(
+                    "The replaced topic had itself been undeleted, and is now deleted again. If you repeated the command by mistake, run freshet topic undelete "
+                            + name + " --replace once more.");
+        }
         if (!deleted.incompletePartitions().isEmpty()) {
             warnings.add(
                     "The partitions " + deleted.incompletePartitions()
