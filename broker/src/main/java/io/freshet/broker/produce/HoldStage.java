@@ -27,7 +27,15 @@ final class HoldStage {
         this.partitions = partitions;
         this.scheduler = scheduler;
         this.next = next;
-        this.held = new HeldRequests<>(scheduler, call -> call.request().connectionId(), this::mustWait, next::handle);
+        this.held = new HeldRequests<>(scheduler, HoldStage::sender, this::mustWait, next::handle);
+    }
+
+    /** With acks=0, kafka-go sends the records of a partition on any of its connections, without waiting for the earlier ones. */
+    private static String sender(VerifiedRequest call) {
+        KafkaRequest request = call.request();
+        return call.body().acks() == 0
+                ? request.clientAddress() + " " + request.header().clientId()
+                : request.connectionId();
     }
 
     void handle(KafkaRequest request, VerificationResult verified) {

@@ -447,6 +447,29 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void requestsWithoutAcksKeepTheirOrderAcrossTheConnectionsOfAClient() {
+        handler.moving(true);
+        partition.park();
+        send(0, 12, part(0, PartitionFixture.plain(1)));
+        partition.unpark();
+        path = request -> new DelegatingRequest(request) {
+            @Override
+            public String connectionId() {
+                return "another";
+            }
+        };
+        send(0, 12, part(0, PartitionFixture.plain(2)));
+        assertThat(stream.waiting()).isZero();
+
+        handler.moving(false);
+        scheduler.advance(0);
+        stream.durable(1);
+        assertThat(partition.highWatermark()).isEqualTo(1);
+        stream.durable(1);
+        assertThat(partition.highWatermark()).isEqualTo(3);
+    }
+
+    @Test
     void requestsThatWaitedForAPartitionThatLeftNameItsNewLeader() {
         handler.moving(true);
         partition.park();
