@@ -97,7 +97,7 @@ final class BalanceText {
         }
         if (balance.restingPartitions() > 0) {
             lines.add(balance.restingPartitions()
-                    + " partitions have moved within the last minute and are not moved again yet");
+                    + " partitions were created or moved within the last minute, so balancing does not move them yet");
         }
         if (!balance.underWay().isEmpty()) {
             lines.add(balance.underWay().size() + " moves are in progress:");

@@ -45,7 +45,7 @@ class BalanceTextTest {
                 .contains("mean")
                 .contains("Balancing is on; tolerance 10 %; 7 of 200 moves per minute used; planned by node 2")
                 .contains("Excluded topics: audit-* (12 partitions)")
-                .contains("3 partitions have moved within the last minute")
+                .contains("3 partitions were created or moved within the last minute")
                 .contains("t-5 from broker 1 to broker 2")
                 .contains("1 partition should move, in this order:")
                 .contains("t-4 from broker 1 to broker 2 (1.0 MiB/s in, 2.0 MiB/s out, 5.0/s)")

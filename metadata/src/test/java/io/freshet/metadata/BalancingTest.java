@@ -218,6 +218,17 @@ class BalancingTest {
     }
 
     @Test
+    void newPartitionsStayUntilTheirProducersAreKnown() {
+        for (int id = 1; id <= BROKERS; id++) {
+            get(any().controller.reportLoads(new LoadReport(id, epoch(id), List.of(), Load.NONE)));
+        }
+        assertThat(describe().restingPartitions()).isEqualTo(40);
+        assertThat(describe().moves()).isEmpty();
+        report();
+        assertThat(describe().moves()).isNotEmpty();
+    }
+
+    @Test
     void brokersBecomeEvenAndANewControllerWaitsForReports() {
         assertThat(led()).isEqualTo(Map.of(1, 20, 2, 20));
         assertThat(describe().notes()).anyMatch(note -> note.contains("[1, 2, 3, 4] have reported"));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param movesInLastMinute how many have begun in the last 60 s
  * @param inProgress pending moves from any source, at most {@link #MAX_MOVES}
  * @param excludedPartitions partitions of excluded topics
- * @param restingPartitions partitions that stay because they have moved within the last minute
+ * @param restingPartitions partitions that stay because they were created or moved within the last minute
  * @param notes what delays moves or cannot be fixed, one sentence each
  */
 public record BalanceDescription(

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Producers without idempotence can lose, duplicate or reorder records whenever a leader changes. Their partitions therefore move only to even out partition counts,
  * as in Kafka's preferred leader election. So do those of the offsets topic, because a new coordinator makes commits fail in some clients.
+ * Neither kind moves from a broker that has a resting partition, which may be the better choice a minute later.
  */
 public final class BalancePlanner {
     /** Below this, a gain is an error of rounding. */
@@ -83,7 +84,7 @@ public final class BalancePlanner {
         this.evenness = new BalanceScore(brokers, tolerance);
         this.isTriggered = new boolean[RESOURCES.length][brokers.size()];
         this.layout = new ZoneLayout(brokers, tolerance);
-        addPartitions();
+        addPartitions(cluster.settlingBrokers());
         evenness.fix(layout);
         this.areZonesComplete = !layout.isAnyMisplaced()
                 || new ZonePlanner(brokers, evenness, layout, moves, maxMoves).plan(partitions, countOnlyTopics);
@@ -142,7 +143,7 @@ public final class BalancePlanner {
                         evenness.mean(Resource.REQUESTS));
     }
 
-    private void addPartitions() {
+    private void addPartitions(Set<Integer> settlingBrokers) {
         Map<Integer, Integer> indexes = new HashMap<>();
         for (int i = 0; i < brokers.size(); i++) {
             indexes.put(brokers.get(i).id(), i);
@@ -156,7 +157,7 @@ public final class BalancePlanner {
             evenness.add(broker, partition.load());
             layout.add(
                     partition.topicId(), partition.leader(), partition.load(), partition.isMovable(), partition.home());
-            if (partition.isMovable()) {
+            if (partition.isMovable() && !(isCountOnly(partition) && settlingBrokers.contains(partition.leader()))) {
                 movable.get(broker).add(partition);
             }
         }

@@ -12,15 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param brokers ascending by id; at least every one that takes part
  * @param partitions in any order; those of brokers that take no part may be left out
  * @param nonIdempotentTopics the topics that are written without idempotence
+ * @param settlingBrokers the brokers that lead a partition which becomes movable within a minute
  */
-public record ClusterLoad(List<Broker> brokers, List<Led> partitions, Set<Uuid> nonIdempotentTopics) {
+public record ClusterLoad(
+        List<Broker> brokers, List<Led> partitions, Set<Uuid> nonIdempotentTopics, Set<Integer> settlingBrokers) {
     public ClusterLoad {
         brokers = List.copyOf(brokers);
         partitions = List.copyOf(partitions);
     }
 
     public ClusterLoad(List<Broker> brokers, List<Led> partitions) {
-        this(brokers, partitions, Set.of());
+        this(brokers, partitions, Set.of(), Set.of());
     }
 
     /**

@@ -3,6 +3,8 @@ package io.freshet.metadata.control;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.balance.LoadReport;
+import io.freshet.metadata.balance.PartitionLoad;
 import io.freshet.metadata.balance.PlannedMove;
 import io.freshet.metadata.control.ClusterLoads.PartitionKey;
 import io.freshet.metadata.record.PendingReassignmentRecord;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The moves that balancing has begun lately: they count against the limit, and one that its leader does not make in time is
- * taken back. Their partitions, and all others that have moved lately, rest. Soft state of the active controller. Metadata
- * thread.
+ * taken back. Their partitions rest, as do all others that have moved lately, and new partitions whose producers are unknown. Soft
+ * state of the active controller. Metadata thread.
  */
 final class BalanceMoves {
     private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -39,11 +41,28 @@ final class BalanceMoves {
     /** When each partition last changed its leader, for any reason. */
     private final Map<PartitionKey, Long> moved = new HashMap<>();
 
+    /** When each new partition was created, until a broker reports a write to it. */
+    private final Map<PartitionKey, Long> created = new HashMap<>();
+
     private record Begun(int target, long atNs) {}
 
     void clear() {
         begun.clear();
         moved.clear();
+        created.clear();
+    }
+
+    void noteCreated(PartitionKey partition) {
+        created.put(partition, clock.nanoTime());
+    }
+
+    /** A report that lists writes to a partition also shows whether its producers are idempotent. */
+    void noteWrites(LoadReport report) {
+        for (PartitionLoad partition : report.hottest()) {
+            if (partition.load().bytesIn() > 0) {
+                created.remove(new PartitionKey(partition.topicId(), partition.partition()));
+            }
+        }
     }
 
     /** The partition has another leader from now on. */
@@ -56,12 +75,14 @@ final class BalanceMoves {
         return begun.size();
     }
 
-    /** Partitions that have moved, or were to, within the last minute. */
+    /** Partitions that have moved, or were to, within the last minute, and those that were created in it and have no reported writes. */
     Set<PartitionKey> resting() {
         long nowNs = clock.nanoTime();
         begun.values().removeIf(move -> nowNs - move.atNs >= MINUTE_NS);
         moved.values().removeIf(atNs -> nowNs - atNs >= MINUTE_NS);
+        created.values().removeIf(atNs -> nowNs - atNs >= MINUTE_NS);
         Set<PartitionKey> resting = new HashSet<>(begun.keySet());
+        resting.addAll(created.keySet());
         resting.addAll(moved.keySet());
         return resting;
     }

@@ -16,6 +16,7 @@ import io.freshet.metadata.control.ClusterLoads.Known;
 import io.freshet.metadata.control.ClusterLoads.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param rests per broker, the sum over the partitions that are not in {@code reports}
  * @param silent serving brokers that have not reported lately
  * @param emptied see {@link EmptiedBrokers}
- * @param resting partitions that have moved within the last minute
+ * @param resting see {@link BalanceMoves#resting}
  * @param begun how many moves balancing has begun within the last minute
  */
 record BalanceView(
@@ -157,6 +158,7 @@ record BalanceView(
     static final class Gathered {
         private final List<Led> partitions = new ArrayList<>();
         private final Map<Integer, BrokerSum> sums = new HashMap<>();
+        private final Set<Integer> settling = new HashSet<>();
         final List<MoveInProgress> inProgress = new ArrayList<>();
         int excluded;
         int resting;
@@ -177,6 +179,9 @@ record BalanceView(
             excluded += isExcluded ? 1 : 0;
             resting += isResting ? 1 : 0;
             int leader = target == null ? partition.leader : target;
+            if (isResting && !isExcluded) {
+                settling.add(leader);
+            }
             if (target != null) {
                 inProgress.add(new MoveInProgress(topic.id(), topic.name(), key.partition(), partition.leader, leader));
             }
@@ -194,7 +199,7 @@ record BalanceView(
         }
 
         ClusterLoad cluster(BalanceView view) {
-            return new ClusterLoad(view.brokers(), partitions, view.nonIdempotentTopics);
+            return new ClusterLoad(view.brokers(), partitions, view.nonIdempotentTopics, settling);
         }
 
         List<BrokerState> brokers(BalanceView view) {

@@ -88,7 +88,7 @@ public final class Balancer {
         checkedAtNs = clock.nanoTime();
     }
 
-    /** The state has changed: partitions that have got another leader rest. */
+    /** The state has changed: partitions that are new or have a new leader rest. */
     public void onApplied(MetadataDelta delta) {
         TopicsDelta topics = delta.topicsDelta();
         if (!isLeading || topics == null) {
@@ -97,7 +97,9 @@ public final class Balancer {
         for (TopicDelta topic : topics.changedTopics().values()) {
             topic.partitionChanges().forEach((id, partition) -> {
                 PartitionRegistration before = topic.image().partitions().get(id);
-                if (before != null && before.leader != partition.leader) {
+                if (before == null) {
+                    moves.noteCreated(new PartitionKey(topic.id(), id));
+                } else if (before.leader != partition.leader) {
                     moves.noteMoved(new PartitionKey(topic.id(), id));
                 }
                 emptied.noteReplicas(before == null ? List.of() : LeaderMoves.boxed(before.replicas), partition);
@@ -224,6 +226,7 @@ public final class Balancer {
         return queue.query(state -> {
             StreamCommands.requireBrokerEpoch(state.image(), report.brokerId(), report.brokerEpoch());
             loads.take(report, key -> isLed(state, key, report.brokerId()));
+            moves.noteWrites(report);
             return CompletableFuture.completedFuture(null);
         });
     }

@@ -115,14 +115,15 @@ class BalancePlannerTest {
         assertThat(BalancePlanner.plan(new ClusterLoad(brokers(3), partitions), TOLERANCE, 1000)
                         .moves())
                 .isNotEmpty();
-        assertThat(BalancePlanner.plan(new ClusterLoad(brokers(3), partitions, Set.of(TOPIC)), TOLERANCE, 1000)
+        assertThat(BalancePlanner.plan(
+                                new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Set.of()), TOLERANCE, 1000)
                         .moves())
                 .isEmpty();
 
-        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC));
+        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of());
         List<PlannedMove> moves = BalancePlanner.plan(grown, TOLERANCE, 1000).moves();
         assertThat(moves).filteredOn(move -> move.toBrokerId() == 4).hasSizeBetween(6, 8);
-        ClusterLoad settled = new ClusterLoad(brokers(4), after(grown, moves).partitions(), Set.of(TOPIC));
+        ClusterLoad settled = new ClusterLoad(brokers(4), after(grown, moves).partitions(), Set.of(TOPIC), Set.of());
         assertThat(BalancePlanner.plan(settled, TOLERANCE, 1000).moves()).isEmpty();
     }
 
@@ -143,7 +144,7 @@ class BalancePlannerTest {
                             List.of()))
                     .toList();
             for (int round = 0; round < 3; round++) {
-                ClusterLoad cluster = new ClusterLoad(brokers(count), partitions, Set.of(TOPIC));
+                ClusterLoad cluster = new ClusterLoad(brokers(count), partitions, Set.of(TOPIC), Set.of());
                 List<PlannedMove> moves =
                         BalancePlanner.plan(cluster, TOLERANCE, 1000).moves();
                 assertThat(moves)
@@ -161,10 +162,21 @@ class BalancePlannerTest {
                         ? led(i, 1 + i % 3, MIB)
                         : new Led(new Uuid(8, 8), "idle", i, 1 + i % 3, Load.NONE, true, List.of()))
                 .toList();
-        assertThat(BalancePlanner.plan(new ClusterLoad(brokers(4), partitions, Set.of(TOPIC)), TOLERANCE, 1000)
+        assertThat(BalancePlanner.plan(
+                                new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of()), TOLERANCE, 1000)
                         .moves())
                 .hasSizeBetween(6, 8)
                 .allMatch(move -> move.topic().equals("idle"));
+    }
+
+    @Test
+    void aTopicWithoutIdempotenceStaysOnBrokersWithRestingPartitions() {
+        List<Led> partitions =
+                IntStream.range(0, 30).mapToObj(i -> led(i, 1 + i % 3, MIB)).toList();
+        ClusterLoad cluster = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of(1, 2));
+        assertThat(BalancePlanner.plan(cluster, TOLERANCE, 1000).moves())
+                .isNotEmpty()
+                .allMatch(move -> move.fromBrokerId() == 3);
     }
 
     @Test

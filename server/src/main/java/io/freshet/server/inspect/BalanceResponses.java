@@ -30,7 +30,7 @@ public final class BalanceResponses {
      * @param movesComplete whether the list is complete
      * @param movesAllowed how many of them may begin now
      * @param underWay requested moves that have not finished
-     * @param restingPartitions partitions that stay because they have moved within the last minute
+     * @param restingPartitions partitions that stay because they were created or moved within the last minute
      * @param notes one sentence for each condition that delays moves or cannot be fixed
      */
     public record Balance(
