@@ -22,19 +22,26 @@ import org.jspecify.annotations.Nullable;
 final class HeldRequests<T> {
     private record Held<T>(T request, long deadlineNanos, long serial) {}
 
+    /** Requests that are served in order, and the connections and senders whose later requests join them. */
+    private static final class Line<T> {
+        final ArrayDeque<Held<T>> requests = new ArrayDeque<>();
+        final List<String> keys = new ArrayList<>();
+    }
+
     private final Scheduler scheduler;
     private final Function<T, String> connection;
+    private final Function<T, String> sender;
     private final Predicate<T> mustWait;
     private final Consumer<T> serve;
 
-    /** The held requests by connection. A queue is empty only while its last request is being served. */
-    private final Map<String, ArrayDeque<Held<T>>> unserved = new HashMap<>();
+    /** The held requests by connection and by sender. A line is empty only while its last request is being served. */
+    private final Map<String, Line<T>> unserved = new HashMap<>();
 
     /** The queues that are not empty, by the serial of their first request. A search thus skips a waiting connection in one step. */
     private final TreeMap<Long, ArrayDeque<Held<T>>> queues = new TreeMap<>();
 
     private long nextSerial;
-    private @Nullable String servedConnection;
+    private @Nullable Line<T> served;
 
     private volatile boolean attentive;
     private boolean overloaded;
@@ -43,12 +50,19 @@ final class HeldRequests<T> {
 
     /**
      * @param connection whose order a request keeps
+     * @param sender the same for requests that also keep their order across connections; otherwise the connection
      * @param mustWait whether the storage that a request appends to is overloaded now; cheap, called under this object's lock
      * @param serve runs on the scheduler's thread
      */
-    HeldRequests(Scheduler scheduler, Function<T, String> connection, Predicate<T> mustWait, Consumer<T> serve) {
+    HeldRequests(
+            Scheduler scheduler,
+            Function<T, String> connection,
+            Function<T, String> sender,
+            Predicate<T> mustWait,
+            Consumer<T> serve) {
         this.scheduler = scheduler;
         this.connection = connection;
+        this.sender = sender;
         this.mustWait = mustWait;
         this.serve = serve;
     }
@@ -59,13 +73,20 @@ final class HeldRequests<T> {
             return false;
         }
         synchronized (this) {
-            String from = connection.apply(request);
-            if (!attentive || (!unserved.containsKey(from) && !mustWait.test(request))) {
+            String via = connection.apply(request);
+            String from = sender.apply(request);
+            Line<T> known = unserved.get(unserved.containsKey(via) ? via : from);
+            if (!attentive || (known == null && !mustWait.test(request))) {
                 return false;
             }
-            ArrayDeque<Held<T>> queue = unserved.computeIfAbsent(from, unknown -> new ArrayDeque<>());
-            queue.add(new Held<>(request, deadlineNanos, nextSerial++));
-            index(queue);
+            Line<T> line = known == null ? new Line<>() : known;
+            for (String key : List.of(via, from)) {
+                if (unserved.putIfAbsent(key, line) == null) {
+                    line.keys.add(key);
+                }
+            }
+            line.requests.add(new Held<>(request, deadlineNanos, nextSerial++));
+            index(line.requests);
             return true;
         }
     }
@@ -130,7 +151,7 @@ final class HeldRequests<T> {
             }
             serve.accept(request);
             synchronized (this) {
-                servedConnection = null;
+                served = null;
                 left(request);
             }
         }
@@ -143,7 +164,7 @@ final class HeldRequests<T> {
             if (!mustWait.test(request)) {
                 queues.remove(queue.removeFirst().serial());
                 index(queue);
-                servedConnection = connection.apply(request);
+                served = unserved.get(connection.apply(request));
                 return request;
             }
         }
@@ -157,9 +178,10 @@ final class HeldRequests<T> {
     }
 
     private void left(T request) {
-        unserved.computeIfPresent(
-                connection.apply(request),
-                (from, queue) -> queue.isEmpty() && !from.equals(servedConnection) ? null : queue);
+        Line<T> line = unserved.get(connection.apply(request));
+        if (line != null && line.requests.isEmpty() && !line.equals(served)) {
+            line.keys.forEach(unserved::remove);
+        }
         attentive = overloaded || !unserved.isEmpty();
     }
 }

@@ -27,7 +27,8 @@ final class HoldStage {
         this.partitions = partitions;
         this.scheduler = scheduler;
         this.next = next;
-        this.held = new HeldRequests<>(scheduler, HoldStage::sender, this::mustWait, next::handle);
+        this.held = new HeldRequests<>(
+                scheduler, call -> call.request().connectionId(), HoldStage::sender, this::mustWait, next::handle);
     }
 
     /** With acks=0, kafka-go sends the records of a partition on any of its connections, without waiting for the earlier ones. */

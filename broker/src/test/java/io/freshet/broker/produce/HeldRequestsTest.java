@@ -22,6 +22,7 @@ class HeldRequestsTest {
                 return () -> scheduled.remove(task);
             },
             this::connectionOf,
+            this::connectionOf,
             request -> fullLanes.contains(laneOf(request)) && !moved.contains(request),
             this::serve);
     private String pauseAt = "";

@@ -470,6 +470,20 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void requestsOfAConnectionKeepTheirOrderWhateverTheirAcks() {
+        handler.moving(true);
+        partition.park();
+        send(0, 12, part(0, PartitionFixture.plain(1)));
+        partition.unpark();
+        FakeRequest second = send(-1, 12, part(0, PartitionFixture.plain(2)));
+
+        handler.moving(false);
+        scheduler.advance(0);
+        stream.durable(2);
+        assertThat(responses(second).get(0).baseOffset()).isEqualTo(1);
+    }
+
+    @Test
     void requestsThatWaitedForAPartitionThatLeftNameItsNewLeader() {
         handler.moving(true);
         partition.park();
