@@ -294,7 +294,7 @@ public final class BalancePlanner {
                     if (gain <= NO_GAIN
                             || oversized.contains(partition) != withOversized
                             || !layout.allows(partition, target)
-                            || (isCountOnly(partition) && !evensCounts(from, to))
+                            || (isCountOnly(partition) && (isFollower(partition, target) || !evensCounts(from, to)))
                             || (!countOnlyTopics.isEmpty() && upsetsCounts(from, to))) {
                         continue;
                     }
@@ -311,6 +311,11 @@ public final class BalancePlanner {
 
     private boolean isCountOnly(Led partition) {
         return countOnlyTopics.contains(partition.topicId());
+    }
+
+    /** Whether the broker is a replica but not the preferred one. Such a broker is not new, and the assignment does not ask it to lead. */
+    private static boolean isFollower(Led partition, int brokerId) {
+        return partition.replicas().indexOf(brokerId) > 0;
     }
 
     /** Whether the move reduces an imbalance of partition counts that existed before this plan. */

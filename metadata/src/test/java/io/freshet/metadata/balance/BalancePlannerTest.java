@@ -170,6 +170,20 @@ class BalancePlannerTest {
     }
 
     @Test
+    void aTopicWithoutIdempotenceMovesAmongItsReplicasOnlyToThePreferredOne() {
+        List<Led> partitions = IntStream.range(0, 30)
+                .mapToObj(i -> new Led(TOPIC, "t", i, 1, Load.NONE, true, i < 4 ? List.of(2, 1, 3) : List.of(1, 2, 3)))
+                .toList();
+        ClusterLoad skewed = new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Set.of());
+        assertThat(BalancePlanner.plan(skewed, TOLERANCE, 1000).moves())
+                .hasSize(4)
+                .allMatch(move -> move.partition() < 4 && move.toBrokerId() == 2);
+
+        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of());
+        assertThat(BalancePlanner.plan(grown, TOLERANCE, 1000).moves()).anyMatch(move -> move.toBrokerId() == 4);
+    }
+
+    @Test
     void aTopicWithoutIdempotenceStaysOnBrokersWithRestingPartitions() {
         List<Led> partitions =
                 IntStream.range(0, 30).mapToObj(i -> led(i, 1 + i % 3, MIB)).toList();
