@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Producers without idempotence can lose, duplicate or reorder records whenever a leader changes. Their partitions therefore move only to even out partition counts,
  * as in Kafka's preferred leader election. So do those of the offsets topic, because a new coordinator makes commits fail in some clients.
- * Neither kind moves from a broker that has a resting partition, which may be the better choice a minute later.
+ * Neither kind makes up for resting partitions, which may be the better choice a minute later.
  */
 public final class BalancePlanner {
     /** Below this, a gain is an error of rounding. */
@@ -59,6 +59,7 @@ public final class BalancePlanner {
     private final List<List<Led>> movable = new ArrayList<>();
     private final List<Led> partitions;
     private final Set<Uuid> nonIdempotentTopics;
+    private final Map<Integer, Integer> restingCounts;
 
     /** The topics that move only to even out partition counts. */
     private final Set<Uuid> countOnlyTopics;
@@ -76,6 +77,7 @@ public final class BalancePlanner {
                 .toList();
         this.partitions = cluster.partitions();
         this.nonIdempotentTopics = cluster.nonIdempotentTopics();
+        this.restingCounts = cluster.restingCounts();
         this.countOnlyTopics = new HashSet<>(nonIdempotentTopics);
         partitions.stream()
                 .filter(led -> led.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
@@ -84,7 +86,7 @@ public final class BalancePlanner {
         this.evenness = new BalanceScore(brokers, tolerance);
         this.isTriggered = new boolean[RESOURCES.length][brokers.size()];
         this.layout = new ZoneLayout(brokers, tolerance);
-        addPartitions(cluster.settlingBrokers());
+        addPartitions();
         evenness.fix(layout);
         this.areZonesComplete = !layout.isAnyMisplaced()
                 || new ZonePlanner(brokers, evenness, layout, moves, maxMoves).plan(partitions, countOnlyTopics);
@@ -143,7 +145,7 @@ public final class BalancePlanner {
                         evenness.mean(Resource.REQUESTS));
     }
 
-    private void addPartitions(Set<Integer> settlingBrokers) {
+    private void addPartitions() {
         Map<Integer, Integer> indexes = new HashMap<>();
         for (int i = 0; i < brokers.size(); i++) {
             indexes.put(brokers.get(i).id(), i);
@@ -157,7 +159,7 @@ public final class BalancePlanner {
             evenness.add(broker, partition.load());
             layout.add(
                     partition.topicId(), partition.leader(), partition.load(), partition.isMovable(), partition.home());
-            if (partition.isMovable() && !(isCountOnly(partition) && settlingBrokers.contains(partition.leader()))) {
+            if (partition.isMovable()) {
                 movable.get(broker).add(partition);
             }
         }
@@ -318,10 +320,11 @@ public final class BalancePlanner {
         return partition.replicas().indexOf(brokerId) > 0;
     }
 
-    /** Whether the move reduces an imbalance of partition counts that existed before this plan. */
+    /** Whether the move reduces an imbalance of partition counts that existed before this plan, and that resting partitions cannot fix. */
     private boolean evensCounts(int from, int to) {
         Resource count = Resource.PARTITIONS;
-        return evenness.sum(count, from) > evenness.sum(count, to) + 1
+        int resting = restingCounts.getOrDefault(brokers.get(from).id(), 0);
+        return evenness.sum(count, from) - resting > evenness.sum(count, to) + resting + 1
                 && (wants(count, from, evenness.deviation(count, from))
                         || wants(count, to, -evenness.deviation(count, to)));
     }

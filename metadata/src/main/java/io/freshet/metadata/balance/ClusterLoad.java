@@ -2,6 +2,7 @@
 package io.freshet.metadata.balance;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -12,17 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param brokers ascending by id; at least every one that takes part
  * @param partitions in any order; those of brokers that take no part may be left out
  * @param nonIdempotentTopics the topics that are written without idempotence
- * @param settlingBrokers the brokers that lead a partition which becomes movable within a minute
+ * @param restingCounts by broker id, how many of its partitions become movable within a minute
  */
 public record ClusterLoad(
-        List<Broker> brokers, List<Led> partitions, Set<Uuid> nonIdempotentTopics, Set<Integer> settlingBrokers) {
+        List<Broker> brokers,
+        List<Led> partitions,
+        Set<Uuid> nonIdempotentTopics,
+        Map<Integer, Integer> restingCounts) {
     public ClusterLoad {
         brokers = List.copyOf(brokers);
         partitions = List.copyOf(partitions);
     }
 
     public ClusterLoad(List<Broker> brokers, List<Led> partitions) {
-        this(brokers, partitions, Set.of(), Set.of());
+        this(brokers, partitions, Set.of(), Map.of());
     }
 
     /**

@@ -16,7 +16,6 @@ import io.freshet.metadata.control.ClusterLoads.Known;
 import io.freshet.metadata.control.ClusterLoads.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -158,7 +157,7 @@ record BalanceView(
     static final class Gathered {
         private final List<Led> partitions = new ArrayList<>();
         private final Map<Integer, BrokerSum> sums = new HashMap<>();
-        private final Set<Integer> settling = new HashSet<>();
+        private final Map<Integer, Integer> restingCounts = new HashMap<>();
         final List<MoveInProgress> inProgress = new ArrayList<>();
         int excluded;
         int resting;
@@ -180,7 +179,7 @@ record BalanceView(
             resting += isResting ? 1 : 0;
             int leader = target == null ? partition.leader : target;
             if (isResting && !isExcluded) {
-                settling.add(leader);
+                restingCounts.merge(leader, 1, Integer::sum);
             }
             if (target != null) {
                 inProgress.add(new MoveInProgress(topic.id(), topic.name(), key.partition(), partition.leader, leader));
@@ -199,7 +198,7 @@ record BalanceView(
         }
 
         ClusterLoad cluster(BalanceView view) {
-            return new ClusterLoad(view.brokers(), partitions, view.nonIdempotentTopics, settling);
+            return new ClusterLoad(view.brokers(), partitions, view.nonIdempotentTopics, restingCounts);
         }
 
         List<BrokerState> brokers(BalanceView view) {

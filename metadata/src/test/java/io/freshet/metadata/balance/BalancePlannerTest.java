@@ -116,14 +116,14 @@ class BalancePlannerTest {
                         .moves())
                 .isNotEmpty();
         assertThat(BalancePlanner.plan(
-                                new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Set.of()), TOLERANCE, 1000)
+                                new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Map.of()), TOLERANCE, 1000)
                         .moves())
                 .isEmpty();
 
-        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of());
+        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Map.of());
         List<PlannedMove> moves = BalancePlanner.plan(grown, TOLERANCE, 1000).moves();
         assertThat(moves).filteredOn(move -> move.toBrokerId() == 4).hasSizeBetween(6, 8);
-        ClusterLoad settled = new ClusterLoad(brokers(4), after(grown, moves).partitions(), Set.of(TOPIC), Set.of());
+        ClusterLoad settled = new ClusterLoad(brokers(4), after(grown, moves).partitions(), Set.of(TOPIC), Map.of());
         assertThat(BalancePlanner.plan(settled, TOLERANCE, 1000).moves()).isEmpty();
     }
 
@@ -144,7 +144,7 @@ class BalancePlannerTest {
                             List.of()))
                     .toList();
             for (int round = 0; round < 3; round++) {
-                ClusterLoad cluster = new ClusterLoad(brokers(count), partitions, Set.of(TOPIC), Set.of());
+                ClusterLoad cluster = new ClusterLoad(brokers(count), partitions, Set.of(TOPIC), Map.of());
                 List<PlannedMove> moves =
                         BalancePlanner.plan(cluster, TOLERANCE, 1000).moves();
                 assertThat(moves)
@@ -163,7 +163,7 @@ class BalancePlannerTest {
                         : new Led(new Uuid(8, 8), "idle", i, 1 + i % 3, Load.NONE, true, List.of()))
                 .toList();
         assertThat(BalancePlanner.plan(
-                                new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of()), TOLERANCE, 1000)
+                                new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Map.of()), TOLERANCE, 1000)
                         .moves())
                 .hasSizeBetween(6, 8)
                 .allMatch(move -> move.topic().equals("idle"));
@@ -174,12 +174,12 @@ class BalancePlannerTest {
         List<Led> partitions = IntStream.range(0, 30)
                 .mapToObj(i -> new Led(TOPIC, "t", i, 1, Load.NONE, true, i < 4 ? List.of(2, 1, 3) : List.of(1, 2, 3)))
                 .toList();
-        ClusterLoad skewed = new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Set.of());
+        ClusterLoad skewed = new ClusterLoad(brokers(3), partitions, Set.of(TOPIC), Map.of());
         assertThat(BalancePlanner.plan(skewed, TOLERANCE, 1000).moves())
                 .hasSize(4)
                 .allMatch(move -> move.partition() < 4 && move.toBrokerId() == 2);
 
-        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of());
+        ClusterLoad grown = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Map.of());
         assertThat(BalancePlanner.plan(grown, TOLERANCE, 1000).moves()).anyMatch(move -> move.toBrokerId() == 4);
     }
 
@@ -187,10 +187,20 @@ class BalancePlannerTest {
     void aTopicWithoutIdempotenceStaysOnBrokersWithRestingPartitions() {
         List<Led> partitions =
                 IntStream.range(0, 30).mapToObj(i -> led(i, 1 + i % 3, MIB)).toList();
-        ClusterLoad cluster = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Set.of(1, 2));
+        ClusterLoad cluster = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Map.of(1, 5, 2, 5));
         assertThat(BalancePlanner.plan(cluster, TOLERANCE, 1000).moves())
                 .isNotEmpty()
                 .allMatch(move -> move.fromBrokerId() == 3);
+    }
+
+    @Test
+    void aFewRestingPartitionsDoNotKeepANewBrokerEmpty() {
+        List<Led> partitions =
+                IntStream.range(0, 90).mapToObj(i -> led(i, 1 + i % 3, MIB)).toList();
+        ClusterLoad cluster = new ClusterLoad(brokers(4), partitions, Set.of(TOPIC), Map.of(1, 1, 2, 1, 3, 1));
+        assertThat(BalancePlanner.plan(cluster, TOLERANCE, 1000).moves())
+                .hasSizeBetween(18, 22)
+                .allMatch(move -> move.toBrokerId() == 4);
     }
 
     @Test
