@@ -30,6 +30,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,10 @@ class BalancingST {
             try {
                 int port = LocalCluster.read(home).nodes().get(4).httpPort();
                 pass(Duration.ofSeconds(25));
+                // The idle partitions of the new offsets topic rest for a minute.
+                Awaitility.await()
+                        .atMost(LIMIT.multipliedBy(2))
+                        .until(() -> query(port).get("restingPartitions").asInt() == 0);
                 JsonNode skewed = query(port);
                 print(0, skewed);
                 assertThat(worst(skewed)).isGreaterThan(0.5);
