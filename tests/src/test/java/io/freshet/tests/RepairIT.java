@@ -57,6 +57,7 @@ class RepairIT {
     @Test
     void theAuditFindsDamageThatTheBackupRepairs() throws Exception {
         try (EmbeddedServer server = fixture.start("original")) {
+            fixture.copy("original-store/meta", "stale/meta");
             write(server, "first", "second");
             fixture.backup().success();
             Map<Long, String> before = read(server);
@@ -72,6 +73,22 @@ class RepairIT {
                     .contains("is not the object store");
             assertThat(repair(server, "--from", fixture.uri("original-store")).failure())
                     .contains("is not a backup");
+            assertThat(repair(server, "--bucket", fixture.uri("stale"), "--from", fixture.uri("backup"))
+                            .failure())
+                    .contains("is an older copy");
+            assertThat(fixture.run(
+                                    "restore-topic",
+                                    "log",
+                                    "--as",
+                                    "copy",
+                                    "--http",
+                                    server.http(),
+                                    "--bucket",
+                                    fixture.uri("stale"),
+                                    "--from",
+                                    fixture.uri("backup"))
+                            .failure())
+                    .contains("another store than the cluster's");
             assertThat(repair(server, "--from", fixture.uri("backup")).success())
                     .contains("No record was lost");
             awaitDamaged(server, 0);

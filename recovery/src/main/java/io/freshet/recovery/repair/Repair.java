@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.metadata.mirror.MirrorKeys;
 import io.freshet.recovery.CheckedRead;
 import io.freshet.recovery.ObjectCopier;
 import io.freshet.recovery.OpenStore;
@@ -14,6 +15,7 @@ import io.freshet.recovery.WalRepair;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.inspect.StorageResponses;
+import io.freshet.server.quorum.ObjectMirrorStore;
 import io.freshet.storage.inspect.ObjectCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the lost and damaged objects of a running cluster, and copies them back or salvages them. Used once, by one thread. */
 public final class Repair {
@@ -96,6 +99,7 @@ public final class Repair {
                     store.describe() + " is not the object store of cluster " + clusterId
                             + "; check that it is mounted here, or specify it with --bucket");
         }
+        requireCurrent(clusterId, audit.newestMirrorKey());
         List<DamagedObject> checkpoints = options.deep ? CheckpointRepair.run(store, options) : List.of();
         List<String> tables = TableRepair.run(audit.catalog(), store, options, all::add);
         boolean areOthersIntact = audit.failure().isEmpty()
@@ -146,6 +150,18 @@ public final class Repair {
             cluster.suspect(List.copyOf(ids(objects, false)));
         }
         return new Report(all, lost, tables, wals, audit.failure(), writes && areOthersIntact);
+    }
+
+    /** The mirror deletes a segment only when a later one exists. */
+    private void requireCurrent(String clusterId, @Nullable String newestMirrorKey) {
+        if (newestMirrorKey != null
+                && store.await(new ObjectMirrorStore(store.writable()).list(MirrorKeys.logPrefix(clusterId))).stream()
+                        .allMatch(key -> key.compareTo(newestMirrorKey) < 0)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    store.describe() + " is an older copy of the cluster's object store: it lacks " + newestMirrorKey
+                            + ". Specify the store that the brokers use with --bucket");
+        }
     }
 
     /** A merge between two pages yields a segment that overlaps its predecessors, and replaces them. */

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,9 @@ final class MetadataAudit {
     private final Map<String, String> found = new TreeMap<>();
     private volatile int unrepaired;
 
+    /** @param rewritten the damage that was repaired, by key or prefix */
+    record Result(Map<String, String> rewritten, @Nullable String newestMirrorKey) {}
+
     MetadataAudit(ObjectStore store, MetadataNode metadata, String clusterId, StoreMark mark) {
         this.store = store;
         this.mirror = new ObjectMirrorStore(store);
@@ -70,12 +74,10 @@ final class MetadataAudit {
     }
 
     /**
-     * Returns the damage that it has repaired, by key or prefix.
-     *
      * @param isRequested whether an operator has started it
      * @throws FreshetException FENCED if the store is not the cluster's
      */
-    Map<String, String> run(boolean isRequested) {
+    Result run(boolean isRequested) {
         found.clear();
         // A broker that has outlived its quorum must not write.
         await(metadata.controller().barrier());
@@ -83,7 +85,8 @@ final class MetadataAudit {
         auditRegistry();
         auditMirror();
         unrepaired = 0;
-        return new TreeMap<>(found);
+        List<String> segments = await(mirror.list(MirrorKeys.logPrefix(clusterId)));
+        return new Result(new TreeMap<>(found), segments.isEmpty() ? null : segments.get(segments.size() - 1));
     }
 
     /**

@@ -90,7 +90,7 @@ public final class ObjectAudit implements AutoCloseable {
     }
 
     /** Completes with the result of {@link MetadataAudit#run}. */
-    CompletableFuture<Map<String, String>> auditMetadata(boolean isRequested) {
+    CompletableFuture<MetadataAudit.Result> auditMetadata(boolean isRequested) {
         try {
             return CompletableFuture.supplyAsync(() -> runMetadataAudit(isRequested), metadataThread);
         } catch (RejectedExecutionException e) {
@@ -98,16 +98,16 @@ public final class ObjectAudit implements AutoCloseable {
         }
     }
 
-    private Map<String, String> runMetadataAudit(boolean isRequested) {
+    private MetadataAudit.Result runMetadataAudit(boolean isRequested) {
         long startMs = clock.wallMs();
         double pauseMs = METADATA_RETRY_MS;
         metadataDueMs = Long.MAX_VALUE;
         try {
-            Map<String, String> repaired = metadataAudit.run(isRequested);
+            MetadataAudit.Result result = metadataAudit.run(isRequested);
             pauseMs =
                     Math.max(1000.0 * (double) metadataAudit.requests() / (METADATA_SHARE * requestsPerSecond), (double)
                             (METADATA_IDLE_FACTOR * (clock.wallMs() - startMs)));
-            return repaired;
+            return result;
         } finally {
             metadataDueMs = (long) ((double) clock.wallMs() + pauseMs);
         }
@@ -128,7 +128,7 @@ public final class ObjectAudit implements AutoCloseable {
                     LOG.warn(
                             "Failed to audit the metadata in the object store: {}",
                             FreshetException.of(error).getMessage());
-                    return Map.of();
+                    return new MetadataAudit.Result(Map.of(), null);
                 });
             }
             if (rank >= 0) {

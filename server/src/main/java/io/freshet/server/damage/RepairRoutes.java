@@ -15,6 +15,7 @@ import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.cache.IndexCache;
+import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentTrailer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,8 +51,13 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
      * @param rewritten the damage of the objects that were written again from the metadata, by key or prefix
      * @param catalog the entries of the built-in table catalog
      * @param failure why the audit did not complete; empty if it did
+     * @param newestMirrorKey the last segment of the metadata mirror, which an older copy of the store lacks; null if unknown
      */
-    public record Audit(Map<String, String> rewritten, Map<String, String> catalog, String failure) {}
+    public record Audit(
+            Map<String, String> rewritten,
+            Map<String, String> catalog,
+            String failure,
+            @Nullable String newestMirrorKey) {}
 
     public void register() {
         context.endpoints()
@@ -89,16 +95,16 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
     }
 
     /** Only a store that is not the cluster's prevents the repair of data. */
-    private Audit audited(Map<String, String> rewritten, @Nullable Throwable error) {
+    private Audit audited(MetadataAudit.Result result, @Nullable Throwable error) {
         Map<String, String> catalog = context.metadata().catalog().startingWith("");
         if (error == null) {
-            return new Audit(rewritten, catalog, "");
+            return new Audit(result.rewritten(), catalog, "", result.newestMirrorKey());
         }
         FreshetException failure = FreshetException.of(error);
         if (failure.kind() == ErrorKind.FENCED) {
             throw new FreshetException(ErrorKind.INVALID, String.valueOf(failure.getMessage()), failure);
         }
-        return new Audit(Map.of(), catalog, String.valueOf(failure.getMessage()));
+        return new Audit(Map.of(), catalog, String.valueOf(failure.getMessage()), null);
     }
 
     private CompletableFuture<ObjectIds> damaged() {
@@ -162,12 +168,7 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
 
     /** The replacements are read from the object, which proves that the caller can write to the cluster's own store. */
     private CompletableFuture<Set<Long>> replace(Repaired repaired) {
-        return new IndexCache(
-                        context.storage().store(),
-                        INDEX_BYTES,
-                        TAIL_HINT_BYTES,
-                        context.services().meters())
-                .open(repaired.objectId, repaired.segments.get(0).streamId())
+        return openWritten(context, repaired.objectId, repaired.segments.get(0).streamId())
                 .thenCompose(index -> context.metadata()
                         .controller()
                         .replaceSegments(new SegmentReplacement(
@@ -179,6 +180,27 @@ public record RepairRoutes(FeatureContext context, ObjectAudit audit) {
                                 index.segments().stream()
                                         .map(SegmentTrailer::segment)
                                         .toList())));
+    }
+
+    /** Reads the index of an object that a command has written. */
+    static CompletableFuture<ObjectIndex> openWritten(FeatureContext context, long objectId, long streamId) {
+        return new IndexCache(
+                        context.storage().store(),
+                        INDEX_BYTES,
+                        TAIL_HINT_BYTES,
+                        context.services().meters())
+                .open(objectId, streamId)
+                .exceptionally(error -> {
+                    FreshetException failure = FreshetException.of(error);
+                    if (failure.kind() != ErrorKind.MISSING) {
+                        throw failure;
+                    }
+                    throw new FreshetException(
+                            ErrorKind.INVALID,
+                            "The command has written to another store than the cluster's, such as a copy. Specify "
+                                    + context.storage().store().describe() + " with --bucket",
+                            failure);
+                });
     }
 
     /** A leader must not serve cached records with the aborted transactions of their replacements. */

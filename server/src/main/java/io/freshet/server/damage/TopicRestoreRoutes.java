@@ -17,7 +17,6 @@ import io.freshet.metadata.command.TopicRestoreCommandTypes.Append;
 import io.freshet.metadata.command.TopicRestoreCommandTypes.Begin;
 import io.freshet.metadata.command.TopicRestoreCommandTypes.Finish;
 import io.freshet.protocol.Caller;
-import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.format.SegmentTrailer;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -31,8 +30,6 @@ import org.apache.kafka.common.resource.ResourceType;
 /** The endpoints of {@code freshet storage restore-topic}. The command writes the objects, and a broker commits them. */
 public record TopicRestoreRoutes(FeatureContext context) {
     private static final int BODY_BYTES = 4 << 20;
-    private static final int INDEX_BYTES = 8 << 20;
-    private static final int TAIL_HINT_BYTES = 128 << 10;
     private static final Permission ALTER =
             Permission.ofHead(call -> call.writer().requireCluster(AclOperation.ALTER));
 
@@ -89,12 +86,7 @@ public record TopicRestoreRoutes(FeatureContext context) {
 
     /** The segments are read from the object, which proves that it is in the cluster's own store. */
     private CompletableFuture<?> append(Written written) {
-        return new IndexCache(
-                        context.storage().store(),
-                        INDEX_BYTES,
-                        TAIL_HINT_BYTES,
-                        context.services().meters())
-                .open(written.objectId, written.firstStreamId)
+        return RepairRoutes.openWritten(context, written.objectId, written.firstStreamId)
                 .thenCompose(index -> context.metadata()
                         .controller()
                         .submit(
