@@ -32,6 +32,9 @@ public interface Manifests {
     /** The stream of a deleted topic that can be undeleted. Its owner is −1. */
     Optional<StreamState> keptStream(long streamId);
 
+    /** The partition that a {@linkplain #keptStream kept stream} was. */
+    Optional<TopicPartition> keptPartition(long streamId);
+
     /** The partition that a stream is; empty if it does not exist (any more). */
     Optional<TopicPartition> partition(long streamId);
 

@@ -184,6 +184,7 @@ class HttpPermissionsIT {
 
         assertThat(page("admin", "/api/deleted")).contains(names);
         assertThat(page("alice", "/api/deleted")).contains("drafts").doesNotContain("bonuses");
+        assertThat(page("alice", "/api/storage/streams")).contains("drafts-0").doesNotContain("bonuses");
         assertThat(page("eve", "/api/deleted")).isEqualTo("{\"topics\":[],\"records\":[]}");
     }
 

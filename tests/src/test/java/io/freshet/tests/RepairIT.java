@@ -115,6 +115,22 @@ class RepairIT {
         }
     }
 
+    @Test
+    @Slow.Storage
+    void theLostOffsetsOfADeletedTopicAreListedUnderItsName() throws Exception {
+        fixture.settings.put("undo.retention.ms", "3600000");
+        try (EmbeddedServer server = fixture.start("original");
+                Admin admin = new Clients(server.bootstrap()).admin()) {
+            write(server, "first", "second");
+            admin.deleteTopics(List.of(LOG.topic())).all().get();
+            await().atMost(TIMEOUT).until(() -> server.text("/api/deleted").contains(LOG.topic()));
+            Files.delete(objectWith("original-store", "first"));
+            assertThat(repair(server).failure()).contains("Unreadable deleted log-0: offsets 0 to 0");
+        }
+        fixture.backup().failure();
+        assertThat(fixture.restore("restored").failure()).contains("deleted log-0: offsets 0 to 0");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"async", "sync"})
     @Slow.Storage

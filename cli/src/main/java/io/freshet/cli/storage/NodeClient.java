@@ -11,6 +11,7 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.command.TopicRestoreCommandTypes;
 import io.freshet.recovery.backup.TopicRestore;
+import io.freshet.recovery.repair.LostRecords;
 import io.freshet.recovery.repair.RepairedCluster;
 import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.damage.TopicRestoreRoutes;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -172,6 +174,8 @@ final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
     @Override
     public Map<Long, String> partitionNames() {
         Map<Long, String> names = new HashMap<>();
+        forEachStream(stream -> Optional.ofNullable(stream.deletedPartition())
+                .ifPresent(partition -> names.put(stream.streamId(), LostRecords.deleted(partition))));
         for (String name : topicNames()) {
             try {
                 topic(name)

@@ -80,6 +80,15 @@ final class StoredManifests implements Manifests {
     }
 
     @Override
+    public Optional<TopicPartition> keptPartition(long streamId) {
+        return Optional.ofNullable(store.get(Table.STREAMS, Rows.key(streamId)))
+                .map(Rows.Stream::decode)
+                .flatMap(stream -> undo.get()
+                        .get(DeletedTopic.class, stream.topicId())
+                        .map(topic -> new TopicPartition(topic.name(), stream.partition())));
+    }
+
+    @Override
     public Optional<TopicPartition> partition(long streamId) {
         byte[] value = store.get(Table.STREAMS, Rows.key(streamId));
         if (value == null) {

@@ -51,7 +51,13 @@ final class SalvagedPoint {
     List<LostRecords> lost() {
         return salvage.losses().stream()
                 .map(range -> LostRecords.of(
-                        range, state.manifests().partition(range.streamId()).map(Object::toString)))
+                        range,
+                        state.manifests()
+                                .partition(range.streamId())
+                                .map(Object::toString)
+                                .or(() -> state.manifests()
+                                        .keptPartition(range.streamId())
+                                        .map(kept -> LostRecords.deleted(kept.toString())))))
                 .toList();
     }
 

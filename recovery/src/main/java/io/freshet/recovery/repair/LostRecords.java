@@ -6,11 +6,16 @@ import java.util.Optional;
 /**
  * Offsets that cannot be recovered. The end is exclusive.
  *
- * @param partition {@code topic-partition}, or the stream if its topic is deleted or not visible to the user
+ * @param partition {@code topic-partition}, with a prefix if the topic is deleted, or the stream if the topic is not visible to the user
  */
 public record LostRecords(String partition, long startOffset, long endOffset) {
     public static LostRecords of(OffsetRange range, Optional<String> partition) {
         return new LostRecords(partition.orElse("stream " + range.streamId()), range.startOffset(), range.endOffset());
+    }
+
+    /** Distinguishes the partition of a deleted topic from that of an existing topic with the same name. */
+    public static String deleted(String partition) {
+        return "deleted " + partition;
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class StorageQueries {
 
     public void addTo(HttpRoutes routes) {
         routes.get("/api/storage", DESCRIBE_CLUSTER, json(call -> overview.get()));
-        routes.get("/api/storage/streams", DESCRIBE_CLUSTER, query(query -> streams(parts, query)));
+        routes.get("/api/storage/streams", DESCRIBE_CLUSTER, json(call -> streams(parts, call)));
         routes.get("/api/storage/segments", DESCRIBE_CLUSTER, query(query -> segments(parts.state, query)));
         routes.get("/api/storage/objects", DESCRIBE_CLUSTER, query(query -> objects(parts.state, query)));
         routes.get("/api/storage/known", DESCRIBE_CLUSTER, query(query -> known(parts.state, query)));
@@ -91,7 +91,8 @@ public final class StorageQueries {
         return call -> CompletableFuture.supplyAsync(() -> HttpRoutes.json(200, result.apply(call)), executor);
     }
 
-    private static StorageResponses.Streams streams(Parts now, Query query) {
+    private static StorageResponses.Streams streams(Parts now, HttpCall call) {
+        Query query = new Query(call.parameters());
         Manifests manifests = now.metadata.manifests();
         int limit = query.limit();
         List<StorageResponses.Stream> found = new ArrayList<>();
@@ -102,7 +103,16 @@ public final class StorageQueries {
                 manifests.stream(id)
                         .or(() -> manifests.keptStream(id))
                         .ifPresent(state -> found.add(new StorageResponses.Stream(
-                                id, state.leaderEpoch(), state.ownerId(), state.startOffset(), endOffset(now, state))));
+                                id,
+                                state.leaderEpoch(),
+                                state.ownerId(),
+                                state.startOffset(),
+                                endOffset(now, state),
+                                manifests
+                                        .keptPartition(id)
+                                        .filter(kept -> call.permissions().seesTopic(kept.topic()))
+                                        .map(TopicPartition::toString)
+                                        .orElse(null))));
             }
             ids = manifests.streamIds(ids.get(ids.size() - 1), limit - found.size());
         }

@@ -5,6 +5,7 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalStore;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON responses of the endpoints under {@code /api/storage}. Both server and client use these types. */
 public final class StorageResponses {
@@ -53,8 +54,18 @@ public final class StorageResponses {
     /** {@code /api/storage/streams?after=ID&limit=N}: streams with higher ids, ascending. */
     public record Streams(List<Stream> streams, boolean hasMore) {}
 
-    /** What the quorum knows of a stream. */
-    public record Stream(long streamId, int leaderEpoch, int owner, long startOffset, long endOffset) {}
+    /**
+     * What the quorum knows of a stream.
+     *
+     * @param deletedPartition {@code topic-partition} if the topic is deleted and the user can describe it; otherwise null
+     */
+    public record Stream(
+            long streamId,
+            int leaderEpoch,
+            int owner,
+            long startOffset,
+            long endOffset,
+            @Nullable String deletedPartition) {}
 
     /** {@code /api/storage/segments?stream=ID&from=OFFSET&limit=N}: rows of one manifest in offset order. */
     public record Segments(List<StreamSegment> segments, boolean hasMore) {}
