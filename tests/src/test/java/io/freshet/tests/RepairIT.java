@@ -98,7 +98,7 @@ class RepairIT {
     }
 
     @Test
-    void damageThatOnlyADeepRepairFindsIsReportedUntilItIsRepaired() throws Exception {
+    void damageThatOnlyADeepCheckFindsIsReportedUntilItIsRepaired() throws Exception {
         fixture.settings.put("storage.audit.requests.per.second", "0");
         try (EmbeddedServer server = fixture.start("original")) {
             write(server, "first", "second");
@@ -107,8 +107,10 @@ class RepairIT {
 
             assertThat(fixture.run("fsck", "--deep", "--http", server.http()).failure())
                     .contains("storage repair --deep");
-            assertThat(repair(server, "--deep").failure()).contains("--deep --from BACKUP", "--deep --accept-loss");
             awaitDamaged(server, 1);
+            flip(objectWith("original-store", "second"), 100);
+            assertThat(repair(server, "--deep").failure()).contains("--deep --from BACKUP", "--deep --accept-loss");
+            awaitDamaged(server, 2);
             assertThat(repair(server, "--from", fixture.uri("backup")).success())
                     .contains("No record was lost");
             awaitDamaged(server, 0);

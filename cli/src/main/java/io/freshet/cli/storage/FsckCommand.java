@@ -5,6 +5,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.recovery.Fsck;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Rebuild;
@@ -140,8 +141,26 @@ final class FsckCommand implements Callable<Integer> {
             Fsck.Report report =
                     Fsck.run(node, overview, store, threads, deep, walStores.options(), new RecoveryOutput(print));
             printVerified(report, overview.orphanGraceMs());
+            reportDamage(node, report);
             print.json(report);
             return report.findingCount() == 0 ? 0 : 1;
+        }
+    }
+
+    /** A failure does not change the result, because fsck needs only the permission to describe the cluster. */
+    private void reportDamage(NodeClient node, Fsck.Report report) {
+        List<Long> objectIds = report.findings().stream()
+                .filter(finding -> finding.kind() == Finding.Kind.DAMAGED || finding.kind() == Finding.Kind.MISSING)
+                .map(finding -> ObjectKeys.objectId(finding.key()))
+                .filter(id -> id > 0)
+                .distinct()
+                .toList();
+        try {
+            if (!objectIds.isEmpty()) {
+                node.suspect(objectIds);
+            }
+        } catch (FreshetException e) {
+            print.progress("WARNING: freshet status may not report this damage. " + e.getMessage());
         }
     }
 
