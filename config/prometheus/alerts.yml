@@ -122,7 +122,7 @@ groups:
         labels: {severity: warning, check: store}
         annotations:
           summary: "{{ $value | humanize }} failed object store requests ({{ $labels.op }}) per second on {{ $labels.instance }}"
-          description: More than 10% of requests are failing. Check the server log for the object store's error responses.
+          description: More than 10% of requests are failing. Check the server log for the object store's error responses. Do not stop brokers while the store is down.
       - alert: FreshetBrokersUnreachable
         expr: freshet_peers_unreachable > 0
         for: 2m

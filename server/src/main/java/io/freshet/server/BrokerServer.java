@@ -215,7 +215,7 @@ public final class BrokerServer implements NodeServer {
             closed = true;
             if (!endOfService.failure().isDone()) {
                 readiness.phase("stopping: partitions move to other brokers");
-                if (!new ControlledShutdown(config, wired.metadata(), wired.membership(), runtime.clock()).await()) {
+                if (!new ControlledShutdown(config, wired.metadata(), wired.membership(), runtime).await()) {
                     wired.lastUpload().onFailedHandover();
                 }
                 readiness.phase("stopping");

@@ -8,6 +8,7 @@ import io.freshet.broker.membership.Membership;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import java.time.Duration;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class ControlledShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
     private static final Duration LOOK = Duration.ofMillis(50);
+    private static final long SLOW_HANDOVER_MS = 5_000;
+    private static final String ADVICE =
+            "If the object store or the metadata quorum is down, the partitions will be offline, and this broker cannot restart, until it is available again. Do not stop other brokers meanwhile";
 
     /** A lease expires during a controller election, which a node drain causes together with this shutdown. */
     static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
@@ -29,12 +33,14 @@ public final class ControlledShutdown {
     private final MetadataNode metadata;
     private final Membership membership;
     private final Clock clock;
+    private final Scheduler scheduler;
 
-    public ControlledShutdown(ServerConfig config, MetadataNode metadata, Membership membership, Clock clock) {
+    public ControlledShutdown(ServerConfig config, MetadataNode metadata, Membership membership, NodeRuntime runtime) {
         this.config = config;
         this.metadata = metadata;
         this.membership = membership;
-        this.clock = clock;
+        this.clock = runtime.clock();
+        this.scheduler = runtime.scheduler();
     }
 
     public static Duration timeout(ServerConfig config) {
@@ -48,6 +54,8 @@ public final class ControlledShutdown {
             return true;
         }
         long beganNs = clock.nanoTime();
+        Scheduler.Cancellable warning = scheduler.schedule(
+                SLOW_HANDOVER_MS, () -> LOG.warn("This broker has not handed over its partitions yet. {}", ADVICE));
         try {
             awaitHandover(timeout, membership.leave(), membership.lease(), clock);
             if (membership.isClosed()) {
@@ -58,8 +66,10 @@ public final class ControlledShutdown {
                     TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNs));
             return true;
         } catch (FreshetException e) {
-            LOG.warn("Shutting down although this broker still leads partitions: {}", e.getMessage());
+            LOG.warn("Shutting down although this broker still leads partitions: {}. {}", e.getMessage(), ADVICE);
             return false;
+        } finally {
+            warning.cancel();
         }
     }
 
@@ -82,10 +92,12 @@ public final class ControlledShutdown {
     static <T> T await(
             String what, Duration timeout, CompletableFuture<T> future, BooleanSupplier isCutOff, Clock clock) {
         long beganNs = clock.nanoTime();
-        while (true) {
-            long leftNs = timeout.toNanos() - (clock.nanoTime() - beganNs);
-            if (future.isDone() || leftNs <= LOOK.toNanos()) {
-                return Waiting.on(what, Duration.ofNanos(Math.max(0, leftNs)), future);
+        while (!future.isDone()) {
+            if (clock.nanoTime() - beganNs >= timeout.toNanos()) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        what + " timed out after " + timeout.toSeconds()
+                                + " s; check the log for an unreachable object store or an overloaded machine");
             }
             if (isCutOff.getAsBoolean()) {
                 throw new FreshetException(
@@ -94,5 +106,6 @@ public final class ControlledShutdown {
             }
             Waiting.forAMoment(LOOK, future);
         }
+        return Waiting.on(what, timeout, future);
     }
 }

@@ -32,6 +32,15 @@ class ControlledShutdownTest {
                 .hasMessageContaining("the cluster is not responding");
     }
 
+    @Test
+    void aTimeoutReportsTheWholeWait() {
+        Clock clock = completingHandoverAfter(TIMEOUT);
+
+        assertThatThrownBy(() ->
+                        ControlledShutdown.await("the upload", Duration.ofSeconds(2), handover, () -> false, clock))
+                .hasMessageContaining("the upload timed out after 2 s");
+    }
+
     /** Advances by half a second each time it is read. */
     private Clock completingHandoverAfter(Duration delay) {
         return new Clock() {

@@ -31,7 +31,7 @@ final class BrokerChecks {
     private static final int MAX_LISTED_TOPICS = 5;
     private static final Set<String> FAILURES = Set.of("unavailable", "throttled", "indeterminate", "denied");
     private static final String STORE_ADVICE =
-            "Check the store, this broker's access to it, and the errors in its log. If it has lost objects, check its lifecycle rules, and run bin/freshet storage repair before you restart a broker";
+            "Check the store, this broker's access to it, and the errors in its log. Do not stop a broker while the store is down: its partitions would be offline until the store returns. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair before you restart a broker";
 
     private final FeatureContext context;
     private final Supplier<List<String>> complaints;
