@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keys are compared by value, and delete files use only columns that the specification allows. */
@@ -126,6 +128,44 @@ class UpsertKeysTest {
             items.publish(warehouse);
             assertThat(items.letters(warehouse)).isEmpty();
             assertThat(values(items.table(warehouse))).containsExactly("1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            raw    | none            | -12 | -12
+            string | none            | 12  | 12
+            json   | none            | 12  | {'id':'12'}
+            raw    | id:decimal(9,2) | 1.5 | 1.50
+            raw    | none            | '{a}' | {a}
+            raw    | id:uuid | '00000000-0000-0000-0000-00000000000a' | 00000000-0000-0000-0000-00000000000a
+            """)
+    void aTombstoneDeletesByTheTextOfItsKey(String keyFormat, String types, String id, String key) throws IOException {
+        PublishedTopic items = topic("json", "id");
+        items.settings.putAll(Map.of("table.key.format", keyFormat, "table.column.types", types));
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            add(items, key, "{'id':" + id + ",'v':1}");
+            items.publish(warehouse);
+            assertThat(values(items.table(warehouse))).containsExactly("1");
+            add(items, key, null);
+            items.publish(warehouse);
+            assertThat(items.letters(warehouse)).isEmpty();
+            assertThat(values(items.table(warehouse))).isEmpty();
+            assertThat(items.check(warehouse).findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aTombstoneWhoseKeyIsNotDecodedIsADeadLetter() throws IOException {
+        PublishedTopic items = topic("json", "id");
+        items.settings.remove("table.key.format");
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            add(items, null, "{'id':'a','v':1}");
+            add(items, "{'id':'a'}", null);
+            add(items, "'a'", null);
+            items.topic.add(0, framed(1, 2, 'a'), null);
+            items.publish(warehouse);
+            assertThat(items.letters(warehouse)).hasSize(3).allMatch(letter -> letter.contains("set table.key.format"));
         }
     }
 

@@ -58,6 +58,12 @@ public final class Promotions {
                 : null;
     }
 
+    /** The number that the text spells if the column is numeric, and otherwise the text, which other columns parse themselves. */
+    public static Object ofText(Type column, String text) {
+        Number number = Widening.isNumeric(column.typeId()) ? Numbers.parse(text) : null;
+        return number == null ? text : number;
+    }
+
     private static Object text(ByteBuffer bytes) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes.duplicate()).toString();

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.formats;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.Columns;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.Promotions;
 import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.columns.ValueSchema;
@@ -11,6 +12,7 @@ import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowChange;
 import io.freshet.tables.engine.rows.RowKeys;
 import io.freshet.tables.engine.rows.RowLayout;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.Schema;
@@ -38,6 +41,9 @@ final class KeyedRecords {
 
     static final String OLD_KEY = "__debezium.oldkey";
     private static final String DELETED = "__deleted";
+
+    /** The start of a key from a schema registry serializer, of a JSON object, or of a JSON string. */
+    private static final Pattern ENCODED_KEY = Pattern.compile("\\x00|(?:\\{\\s*+)?\"");
 
     final SourceTables sources;
     private final boolean isKeyedByRecord;
@@ -295,10 +301,26 @@ final class KeyedRecords {
             Object part = partOfKey(key, keys.names().get(i));
             String top = path.get(0).name();
             if (part != null && !layout.isKey(top) && !top.equals(RowLayout.KAFKA)) {
-                put(fields, path, part);
+                put(fields, path, forColumn(part, path.get(path.size() - 1)));
             }
         }
         return fields;
+    }
+
+    /** Producers often write a number or a UUID as text in the key. An encoded key would match no row, and so hide its delete. */
+    private Object forColumn(Object part, NestedField column) {
+        Type.TypeID type = column.type().typeId();
+        boolean isPlain = !layout.key().hasColumns();
+        Object value = isPlain && part instanceof ByteBuffer ? Promotions.asText(part) : part;
+        if (type == Type.TypeID.BINARY || type == Type.TypeID.FIXED || !(value instanceof String text)) {
+            return part;
+        }
+        if (isPlain && ENCODED_KEY.matcher(text).lookingAt()) {
+            throw RecordErrors.because(
+                    "The record's key is not plain text, so it does not identify the row to delete by " + column.name()
+                            + "; set table.key.format to the format of the keys, and publish to a new table");
+        }
+        return Promotions.ofText(column.type(), text);
     }
 
     private @Nullable Object partOfKey(DecodedValue key, String name) {
