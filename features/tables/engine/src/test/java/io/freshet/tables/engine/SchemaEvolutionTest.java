@@ -144,6 +144,19 @@ class SchemaEvolutionTest {
     }
 
     @Test
+    void anAliasAlsoAppliesIfTheOlderVersionArrivesLater() throws IOException {
+        try (SchemaTopic topic = topic(TypeMapping.V2)) {
+            topic.addAvro(record("Order", "buyer: 'string', 'aliases': ['customer']"), "{'buyer': 'a'}");
+            topic.publish();
+            topic.addAvro(record("Order", "customer: 'string'"), "{'customer': 'b'}");
+            topic.addAvro(record("Order", "payer: 'string', 'aliases': ['buyer', 'client']"), "{'payer': 'c'}");
+            topic.addAvro(record("Order", "client: 'string'"), "{'client': 'd'}");
+
+            assertThat(topic.rows()).containsExactly("{payer=a}", "{payer=b}", "{payer=c}", "{payer=d}");
+        }
+    }
+
+    @Test
     void aTopLevelUnionHasAColumnForEachRecordType() throws IOException {
         try (SchemaTopic topic = topic(TypeMapping.V2)) {
             topic.addAvro(

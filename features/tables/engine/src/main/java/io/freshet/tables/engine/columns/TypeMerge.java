@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread, until the table has the new columns.
  */
 public final class TypeMerge {
+    /** Of the aliases of one field, to bound the size of the table property. */
+    private static final int MAX_FORMER_NAMES = 8;
+
     private final ColumnRules rules;
     private final Set<String> times;
     private final Mode mode;
@@ -210,6 +213,7 @@ public final class TypeMerge {
                 byField.remove(former, at);
                 byField.putIfAbsent(wanted.name(), at);
                 byOtherName.putIfAbsent(former, at);
+                keepFormerNames(column.fieldId(), wanted);
                 return NestedField.from(column).withName(name).build();
             }
 
@@ -224,6 +228,17 @@ public final class TypeMerge {
                     names = names.with(id, key);
                 }
                 fields.add(NestedField.optional(id, name, fresh(type, own)));
+                keepFormerNames(id, wanted);
+            }
+
+            /** Records of an older schema can arrive after those of a newer one, and must still find the column. */
+            private void keepFormerNames(int column, NestedField wanted) {
+                source(wanted).formerNames().stream()
+                        .filter(name -> name.length() <= ColumnLimits.MAX_NAME_LENGTH && !name.startsWith("#"))
+                        .filter(name -> !byField.containsKey(name) && !byOtherName.containsKey(name))
+                        .sorted()
+                        .limit(MAX_FORMER_NAMES)
+                        .forEach(name -> names = names.with(column, name));
             }
 
             private ColumnNames.Siblings siblings() {
