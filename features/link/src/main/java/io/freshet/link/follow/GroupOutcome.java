@@ -33,6 +33,10 @@ public record GroupOutcome(
 
     public record Position(String topic, int partition, long offset, String metadata) {}
 
+    GroupOutcome outdated(String reason) {
+        return new GroupOutcome(group, Status.OUTDATED, reason, sourceTopics, pending, movedTopics);
+    }
+
     static GroupOutcome failed(Group group, Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
         boolean isDenied = cause.getCause() instanceof GroupAuthorizationException;

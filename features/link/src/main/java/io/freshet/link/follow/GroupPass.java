@@ -30,7 +30,7 @@ import org.apache.kafka.image.TopicImage;
 /** Compares the offsets of some groups in both clusters, commits what is newer, and then stores the baselines. Used once; it blocks. */
 final class GroupPass {
     /** A group whose coordinator at the source is down must not make the others of its pass time out. */
-    private static final int SOURCE_TIMEOUT_MS = 3_000;
+    static final int SOURCE_TIMEOUT_MS = 3_000;
 
     private final LinkContext context;
 
@@ -52,7 +52,16 @@ final class GroupPass {
 
     /** @param groups each with the topics whose positions in this cluster are also written to the source */
     Map<Group, GroupOutcome> run(Map<Group, Set<String>> groups) {
+        Set<Group> returned = new HashSet<>(groups.keySet());
+        returned.removeIf(
+                group -> group.isShare() || groups.getOrDefault(group, Set.of()).isEmpty());
+        var stable = local.offsets(returned, true, (group, e) -> {});
         read(groups.keySet());
+        returned.retainAll(compared.keySet());
+        returned.forEach(group -> Objects.requireNonNull(compared.get(group))
+                .requireStable(
+                        groups.getOrDefault(group, Set.of()),
+                        stable.getOrDefault(group, Map.of()).keySet()));
         BiFunction<Group, GroupOffsets, Map<TopicPartition, OffsetAndMetadata>> outgoing =
                 (group, offsets) -> offsets.outgoingIn(groups.getOrDefault(group, Set.of()));
         requireSameTopics(outgoing);

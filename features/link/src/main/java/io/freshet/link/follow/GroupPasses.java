@@ -23,10 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link GroupPass}es of a group on its coordinator, one at a time for each link, so that a slow pass cannot undo a newer one. The
@@ -74,6 +77,23 @@ final class GroupPasses implements AutoCloseable {
     CompletableFuture<GroupOutcome> compare(Link link, Group group) {
         return query(coordinator(group), new Request(link.name(), List.of(group), Set.of()))
                 .thenApply(outcomes -> outcomes.get(0));
+    }
+
+    /** As {@link #compare(Link, Group)}, but OUTDATED while a transaction at the source may still commit offsets for the partitions. */
+    CompletableFuture<GroupOutcome> compareStable(Link link, Group group, Set<TopicPartition> partitions) {
+        CompletableFuture<Boolean> stability = outage(link.name()) != null
+                ? CompletableFuture.completedFuture(false)
+                : context.sources()
+                        .adminAsync(link)
+                        .thenCompose(source ->
+                                new Groups(source, GroupPass.SOURCE_TIMEOUT_MS).areStable(group.name(), partitions))
+                        // The pass reports the errors that a retry does not fix.
+                        .exceptionally(error -> !(FreshetException.unwrap(error) instanceof RetriableException));
+        return stability.thenCompose(isStable -> compare(link, group)
+                .thenApply(outcome -> isStable || outcome.status() != GroupOutcome.Status.COMPARED
+                        ? outcome
+                        : outcome.outdated("A transaction at the source may still commit offsets of the group."
+                                + " The group continues when that transaction ends or times out.")));
     }
 
     /** Blocks. Each coordinator has one request in flight. */
@@ -125,8 +145,7 @@ final class GroupPasses implements AutoCloseable {
             return List.of(CompletableFuture.failedFuture(
                     new FreshetException(ErrorKind.THROTTLED, "Too many groups are waiting for the source; retry")));
         }
-        outages.values().removeIf(past -> broker.services().clock().nanoTime() - past.atNs > OUTAGE_NS);
-        Outage outage = outages.get(request.link);
+        Outage outage = outage(request.link);
         List<CompletableFuture<GroupOutcome>> outcomes = new ArrayList<>();
         for (Group group : request.groups) {
             Waiter waiter = queue.computeIfAbsent(group, key -> new Waiter(new HashSet<>(), new CompletableFuture<>()));
@@ -137,6 +156,11 @@ final class GroupPasses implements AutoCloseable {
                             : CompletableFuture.completedFuture(GroupOutcome.failed(group, outage.error)));
         }
         return outcomes;
+    }
+
+    private synchronized @Nullable Outage outage(String link) {
+        outages.values().removeIf(past -> broker.services().clock().nanoTime() - past.atNs > OUTAGE_NS);
+        return outages.get(link);
     }
 
     private synchronized Map<Group, Waiter> next(String link) {

@@ -18,9 +18,11 @@ import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -134,12 +136,13 @@ final class GroupPositions {
         for (OffsetFetchRequestGroup group : links.isEmpty() ? List.<OffsetFetchRequestGroup>of() : body.groups()) {
             if (!OffsetFetchRequest.requestAllOffsets(group)
                     && mayDescribe(request, ResourceType.GROUP, group.groupId())) {
-                comparisons.addAll(compare(
-                        links,
-                        new Group(group.groupId(), false),
-                        group.topics().stream()
-                                .map(topic -> nameOf(topic.name(), topic.topicId()))
-                                .filter(name -> mayDescribe(request, ResourceType.TOPIC, name))));
+                Map<String, List<Integer>> partitions = new HashMap<>();
+                group.topics()
+                        .forEach(topic -> partitions
+                                .computeIfAbsent(nameOf(topic.name(), topic.topicId()), name -> new ArrayList<>())
+                                .addAll(topic.partitionIndexes()));
+                partitions.keySet().removeIf(name -> !mayDescribe(request, ResourceType.TOPIC, name));
+                comparisons.addAll(compare(links, new Group(group.groupId(), false), partitions, body.requireStable()));
             }
         }
         if (comparisons.isEmpty()) {
@@ -164,16 +167,31 @@ final class GroupPositions {
                 });
     }
 
-    private List<CompletableFuture<Compared>> compare(Links links, Group group, Stream<String> topics) {
+    private List<CompletableFuture<Compared>> compare(
+            Links links, Group group, Map<String, List<Integer>> partitions, boolean requireStable) {
         List<CompletableFuture<Compared>> comparisons = new ArrayList<>();
-        topics.distinct()
+        partitions.keySet().stream()
                 .flatMap(name -> Stream.ofNullable(links.topic(name)))
                 .filter(GroupSync::isFollowed)
                 .collect(Collectors.groupingBy(LinkedTopic::link, Collectors.toMap(LinkedTopic::name, topic -> topic)))
-                .forEach((name, own) -> links.link(name)
-                        .ifPresent(link -> comparisons.add(
-                                passes.compare(link, group).thenApply(outcome -> new Compared(link, own, outcome)))));
+                .forEach((name, own) -> links.link(name).ifPresent(link -> {
+                    var compared = requireStable
+                            ? passes.compareStable(link, group, existing(own.keySet(), partitions))
+                            : passes.compare(link, group);
+                    comparisons.add(compared.thenApply(outcome -> new Compared(link, own, outcome)));
+                }));
         return comparisons;
+    }
+
+    /** A request can list any number of partitions, so the source is only asked for those that exist. */
+    private Set<TopicPartition> existing(Set<String> topics, Map<String, List<Integer>> partitions) {
+        return topics.stream()
+                .flatMap(name ->
+                        Stream.ofNullable(broker.metadata().image().topics().getTopic(name)))
+                .flatMap(topic -> partitions.getOrDefault(topic.name(), List.of()).stream()
+                        .filter(topic.partitions()::containsKey)
+                        .map(index -> new TopicPartition(topic.name(), index)))
+                .collect(Collectors.toSet());
     }
 
     private OffsetFetchResponse completed(OffsetFetchRequest request, OffsetFetchResponse stored, List<Compared> all) {
@@ -228,7 +246,8 @@ final class GroupPositions {
 
     private CompletableFuture<Long> shareStart(String group, Uuid topicId, int index, long storedOffset) {
         TopicPartition partition = new TopicPartition(nameOf("", topicId), index);
-        var comparisons = compare(store.current(), new Group(group, true), Stream.of(partition.topic()));
+        var comparisons =
+                compare(store.current(), new Group(group, true), Map.of(partition.topic(), List.of(index)), false);
         if (comparisons.isEmpty()) {
             return CompletableFuture.completedFuture(storedOffset);
         }

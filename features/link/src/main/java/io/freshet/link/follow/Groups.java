@@ -102,6 +102,28 @@ record Groups(Admin admin, int readTimeoutMs) {
                 .toCompletableFuture();
     }
 
+    /** Whether no unfinished transaction has offsets of the group for the partitions. */
+    CompletableFuture<Boolean> areStable(String group, Set<TopicPartition> partitions) {
+        // The admin client omits a partition with any error, so a second request rules out the other errors.
+        return withoutError(group, partitions, true)
+                .thenCompose(stable -> stable.containsAll(partitions)
+                        ? CompletableFuture.completedFuture(true)
+                        : withoutError(group, partitions, false).thenApply(stable::containsAll));
+    }
+
+    private CompletableFuture<Set<TopicPartition>> withoutError(
+            String group, Set<TopicPartition> partitions, boolean requireStable) {
+        return admin.listConsumerGroupOffsets(
+                        Map.of(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)),
+                        new ListConsumerGroupOffsetsOptions()
+                                .requireStable(requireStable)
+                                .timeoutMs(readTimeoutMs))
+                .partitionsToOffsetAndMetadata(group)
+                .thenApply(Map::keySet)
+                .toCompletionStage()
+                .toCompletableFuture();
+    }
+
     /** Leaves out what is no consumer group, or may not be described. */
     private Map<String, ConsumerGroupDescription> describe(Collection<String> groups) {
         var results =
@@ -149,9 +171,17 @@ record Groups(Admin admin, int readTimeoutMs) {
     /** Asks for all partitions, which {@link GroupPositions} never delays. A share group's offsets are its start offsets. */
     Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets(
             Set<Group> groups, BiConsumer<Group, FreshetException> onFailure) {
+        return offsets(groups, false, onFailure);
+    }
+
+    /** @param requireStable whether to omit the offsets that an unfinished transaction may replace */
+    Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets(
+            Set<Group> groups, boolean requireStable, BiConsumer<Group, FreshetException> onFailure) {
         var committed = admin.listConsumerGroupOffsets(
                 specs(groups, false, ListConsumerGroupOffsetsSpec::new),
-                new ListConsumerGroupOffsetsOptions().timeoutMs(readTimeoutMs));
+                new ListConsumerGroupOffsetsOptions()
+                        .requireStable(requireStable)
+                        .timeoutMs(readTimeoutMs));
         var shared = admin.listShareGroupOffsets(
                 specs(groups, true, ListShareGroupOffsetsSpec::new),
                 new ListShareGroupOffsetsOptions().timeoutMs(readTimeoutMs));

@@ -125,6 +125,27 @@ class MovedConsumersST {
     }
 
     @Test
+    void aGroupMovesInEitherDirectionOnlyAfterTheTransactionWithItsOffsets() throws Exception {
+        OwnLink link = OwnLink.create("unstable", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(10));
+        try (var consumer = link.consumer(cluster.bootstrap());
+                var producer = link.beginCommit(source.bootstrap(), partition, 4)) {
+            assertThatThrownBy(() -> consumer.committed(Set.of(partition), Duration.ofSeconds(2)))
+                    .isInstanceOf(TimeoutException.class);
+            producer.commitTransaction();
+            assertThat(consumer.committed(Set.of(partition))).containsValue(new OffsetAndMetadata(4));
+        }
+
+        try (var producer = link.beginCommit(cluster.bootstrap(), partition, 8)) {
+            link.assertRejected("return", "A transaction has a pending offset for " + partition);
+            producer.commitTransaction();
+        }
+        link.succeed("return");
+
+        assertThat(link.committed(source.admin(), partition)).isEqualTo(8);
+    }
+
+    @Test
     @LongRun
     void aResetCountsInEitherCluster() throws Exception {
         OwnLink link = OwnLink.create("reset", source, cluster);

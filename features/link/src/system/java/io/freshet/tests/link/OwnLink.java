@@ -19,6 +19,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -141,6 +142,20 @@ record OwnLink(String name, KafkaProcess source, LinkedCluster cluster) {
         side.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(offset)))
                 .all()
                 .get();
+    }
+
+    /** A producer whose open transaction has an offset of the group. */
+    @SuppressWarnings("removal")
+    KafkaProducer<String, String> beginCommit(String bootstrap, TopicPartition partition, long offset) {
+        var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", bootstrap, "transactional.id", name),
+                new StringSerializer(),
+                new StringSerializer());
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.sendOffsetsToTransaction(
+                Map.of(partition, new OffsetAndMetadata(offset)), new ConsumerGroupMetadata(name));
+        return producer;
     }
 
     long committed(Admin side, TopicPartition partition) throws Exception {
