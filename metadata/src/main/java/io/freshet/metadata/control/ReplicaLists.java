@@ -8,6 +8,8 @@ import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.CatalogRecord;
 import io.freshet.metadata.state.ClusterState;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,8 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /**
  * Keeps replica lists at their topic's replication factor, and free of unregistered brokers, which reassignments reject. While the
  * brokers are too few, a catalog entry holds the factor. A drained broker that has stopped is replaced if another is available.
- * Replicas hold no data, and leaders stay. Metadata thread.
+ * Replicas hold no data, and leaders stay. A broker that leads few partitions becomes the preferred replica in its share of the lists that
+ * it joins, because balancing moves some partitions to no other replica. Metadata thread.
  */
 final class ReplicaLists {
     private static final String PREFIX = "replication-factor\u001f";
@@ -105,6 +108,7 @@ final class ReplicaLists {
             MetadataImage image, CatalogEntries catalog, Brokers brokers, Predicate<TopicImage> isChecked) {
         List<ApiMessageAndVersion> records = new ArrayList<>();
         Set<Uuid> needed = new HashSet<>();
+        Newcomers newcomers = new Newcomers(image);
         for (TopicImage topic : image.topics().topicsById().values()) {
             if (isChecked.test(topic)) {
                 needed.add(topic.id());
@@ -128,7 +132,9 @@ final class ReplicaLists {
                 List<Integer> retired = new ArrayList<>(replicas);
                 retired.removeIf(id -> id == partition.leader || !brokers.retired.contains(id));
                 replicas.removeAll(retired);
+                int kept = replicas.size();
                 fill(replicas, factor, brokers.substitutes, records.size());
+                newcomers.prefer(replicas, kept, partition.leader);
                 fill(replicas, factor, retired, 0);
                 if (replicas.size() < factor) {
                     needed.add(topic.id());
@@ -148,6 +154,41 @@ final class ReplicaLists {
                 .limit(MAX_CHANGES)
                 .forEach(name -> records.add(new CatalogRecord(name, null).versioned()));
         return records;
+    }
+
+    /** Prefers an added replica for an equal part of every leader's partitions, until it would lead as many as that leader. */
+    private static final class Newcomers {
+        private final MetadataImage image;
+        private final Map<Turn, Integer> turns = new HashMap<>();
+        private final Map<Integer, Integer> led = new HashMap<>();
+
+        private record Turn(int leader, int newcomer, int place) {}
+
+        Newcomers(MetadataImage image) {
+            this.image = image;
+        }
+
+        /** @param kept the number of replicas at the start of the list that were not just added */
+        void prefer(List<Integer> replicas, int kept, int leader) {
+            int previous = leader;
+            for (int place = kept; place < replicas.size(); place++) {
+                int id = replicas.get(place);
+                if (turns.merge(new Turn(leader, id, place), 1, Integer::sum) % (place + 1) == 0
+                        && count(previous) > count(id) + 1) {
+                    led.merge(previous, -1, Integer::sum);
+                    led.merge(id, 1, Integer::sum);
+                    Collections.swap(replicas, 0, place);
+                    previous = id;
+                }
+            }
+        }
+
+        private int count(int brokerId) {
+            if (led.isEmpty()) {
+                led.putAll(LeaderMoves.ledCounts(image));
+            }
+            return led.getOrDefault(brokerId, 0);
+        }
     }
 
     private static void fill(List<Integer> replicas, int factor, List<Integer> candidates, int turn) {

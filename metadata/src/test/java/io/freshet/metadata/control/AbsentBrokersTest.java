@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -260,6 +261,32 @@ class AbsentBrokersTest implements Clock {
     }
 
     @Test
+    void brokersThatCompleteTheReplicaListsArePreferredForTheirShare() {
+        start();
+        createTopic(3, 12);
+
+        join(2, "s3");
+        assertThat(preferredCounts()).isEqualTo(Map.of(1, 6L, 2, 6L));
+        join(3, "s3");
+        assertThat(preferredCounts()).isEqualTo(Map.of(1, 4L, 2, 4L, 3, 4L));
+    }
+
+    @Test
+    void theReplacementOfADrainedBrokerIsPreferredForItsShare() {
+        start(Map.of());
+        join(2, "s3");
+        join(3, "s3");
+        commit(controller.drainBroker(3, true));
+        createTopic(3, 12);
+        running.remove(3);
+        pass(2 * SESSION_MS);
+
+        join(4, "s3");
+
+        assertThat(preferredCounts()).isEqualTo(Map.of(1, 4L, 2, 4L, 4, 4L));
+    }
+
+    @Test
     void aReassignmentReplacesTheRequestedFactor() {
         start();
         join(2, "s3");
@@ -273,12 +300,21 @@ class AbsentBrokersTest implements Clock {
         assertThat(partition().replicas).hasSize(1);
     }
 
+    private Map<Integer, Long> preferredCounts() {
+        return state.image().topics().getTopic("orders").partitions().values().stream()
+                .collect(Collectors.groupingBy(PartitionRegistration::preferredReplica, Collectors.counting()));
+    }
+
     private void createTopic(int factor) {
+        createTopic(factor, 1);
+    }
+
+    private void createTopic(int factor, int partitions) {
         CreateTopicsRequestData request = new CreateTopicsRequestData();
         request.topics()
                 .add(new CreateTopicsRequestData.CreatableTopic()
                         .setName("orders")
-                        .setNumPartitions(1)
+                        .setNumPartitions(partitions)
                         .setReplicationFactor((short) factor));
         commit(controller.createTopics(request, Set.of()));
     }
