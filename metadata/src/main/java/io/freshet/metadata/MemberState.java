@@ -28,6 +28,9 @@ public record MemberState(
      */
     public static final String DRAINED_CONFIG = "broker.drained";
 
+    /** Kafka's dynamic broker configuration that, when set to {@code *}, keeps new partitions off the broker and moves none away. */
+    public static final String CORDONED_CONFIG = "cordoned.log.dirs";
+
     /** The controllers' static configuration of when a broker whose session has expired is unregistered. */
     public static final String FORGET_AFTER_MS_CONFIG = "broker.forget.after.ms";
 
@@ -37,8 +40,16 @@ public record MemberState(
     }
 
     public static boolean isDrainedByConfig(MetadataImage image, int brokerId) {
+        return Boolean.parseBoolean(config(image, brokerId, DRAINED_CONFIG));
+    }
+
+    public static boolean isCordoned(MetadataImage image, int brokerId) {
+        return !config(image, brokerId, CORDONED_CONFIG).isBlank();
+    }
+
+    private static String config(MetadataImage image, int brokerId, String name) {
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId));
-        return Boolean.parseBoolean(image.configs().configMapForResource(broker).get(DRAINED_CONFIG));
+        return image.configs().configMapForResource(broker).getOrDefault(name, "");
     }
 
     /** The cluster's object store as last reported by its brokers; empty if none has reported one. */

@@ -6,6 +6,7 @@ import io.freshet.broker.api.ClientPatterns;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.TopicDefaults;
 import io.freshet.metadata.ConfigValidator;
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.balance.BalanceSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -155,6 +156,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
             DynamicBrokerConfig.validateConfigs(kafkas, kafkas, perBroker);
             DynamicKeys.check(given.stringPropertyNames());
             checkDrained(given, perBroker);
+            checkCordoned(given.getProperty(MemberState.CORDONED_CONFIG, ""));
             checkMirror(given.getProperty(FreshetKeys.METADATA_MIRROR), perBroker);
             TopicDefaults.check(List.of(withoutNulls(newConfigs, "broker"), staticConfigs));
         } catch (ConfigException | InvalidConfigurationException e) {
@@ -181,6 +183,14 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         if (mode != null && (perBroker || !List.of("async", "off").contains(mode))) {
             throw new InvalidRequestException(FreshetKeys.METADATA_MIRROR
                     + " can only be changed dynamically to async or off, and only with --entity-default.");
+        }
+    }
+
+    private static void checkCordoned(String directories) {
+        if (!directories.isBlank() && !directories.trim().equals("*")) {
+            throw new InvalidRequestException(
+                    MemberState.CORDONED_CONFIG + " cannot list " + directories
+                            + ", because partitions are not stored in log directories. Set it to * to cordon the whole broker.");
         }
     }
 

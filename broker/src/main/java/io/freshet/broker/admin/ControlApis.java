@@ -16,6 +16,7 @@ import io.freshet.broker.quota.QuotaApis;
 import io.freshet.broker.transaction.TransactionApis;
 import io.freshet.broker.transaction.TransactionCoordination;
 import io.freshet.metadata.ClusterController;
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -120,6 +121,7 @@ public final class ControlApis {
                         () -> parts.metadata().image().topics(),
                         parts.partitions(),
                         isFollower,
+                        () -> MemberState.isCordoned(parts.metadata().image(), nodeId),
                         parts.partitionSizeBytes()));
         router.register(
                 ApiKeys.ALTER_REPLICA_LOG_DIRS,

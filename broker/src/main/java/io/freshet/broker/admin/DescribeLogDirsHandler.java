@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -29,10 +30,13 @@ import org.apache.kafka.image.TopicsImage;
  * Kafka's reassignment tool requires that, and tools that list all partitions must not mistake it for the partition's size.
  */
 final class DescribeLogDirsHandler implements RequestHandler {
+    private static final int FIRST_CORDON_VERSION = 5;
+
     private final String storeName;
     private final java.util.function.Supplier<TopicsImage> topics;
     private final PartitionLogs partitions;
     private final Predicate<TopicPartition> isFollower;
+    private final BooleanSupplier isCordoned;
     private final ToLongFunction<PartitionLog> sizeBytes;
 
     DescribeLogDirsHandler(
@@ -40,11 +44,13 @@ final class DescribeLogDirsHandler implements RequestHandler {
             java.util.function.Supplier<TopicsImage> topics,
             PartitionLogs partitions,
             Predicate<TopicPartition> isFollower,
+            BooleanSupplier isCordoned,
             ToLongFunction<PartitionLog> sizeBytes) {
         this.storeName = storeName;
         this.topics = topics;
         this.partitions = partitions;
         this.isFollower = isFollower;
+        this.isCordoned = isCordoned;
         this.sizeBytes = sizeBytes;
     }
 
@@ -73,6 +79,8 @@ final class DescribeLogDirsHandler implements RequestHandler {
                 .setErrorCode(Errors.NONE.code())
                 .setResults(List.of(new DescribeLogDirsResult()
                         .setLogDir(storeName)
+                        .setIsCordoned(
+                                request.header().apiVersion() >= FIRST_CORDON_VERSION && isCordoned.getAsBoolean())
                         .setErrorCode(Errors.NONE.code())
                         .setTopics(described)))));
     }

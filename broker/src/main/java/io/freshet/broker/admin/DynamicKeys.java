@@ -4,6 +4,7 @@ package io.freshet.broker.admin;
 import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.IgnoredKeys;
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.balance.BalanceSettings;
 import io.freshet.metadata.undo.UndoState;
 import java.util.HashMap;
@@ -100,6 +101,7 @@ final class DynamicKeys {
         Set<String> names = new HashSet<>(BalanceSettings.NAMES);
         names.addAll(OF_FEATURES.names());
         names.add(FreshetKeys.BROKER_DRAINED);
+        names.add(MemberState.CORDONED_CONFIG);
         names.add(FreshetKeys.METADATA_MIRROR);
         ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.values().stream()
                 .flatMap(List::stream)
@@ -133,12 +135,6 @@ final class DynamicKeys {
                 names.stream().filter(name -> !isAccepted(name)).sorted().toList();
         if (rejected.isEmpty()) {
             return;
-        }
-        if (rejected.contains("cordoned.log.dirs")) {
-            throw new InvalidRequestException(
-                    "cordoned.log.dirs is not supported because partitions are not stored in log directories. To"
-                            + " keep partitions off a broker, set " + FreshetKeys.BROKER_DRAINED
-                            + "=true for it (freshet broker drain).");
         }
         throw new InvalidRequestException("Cannot update these configs dynamically: " + rejected
                 + ". Set them in the broker's configuration file and restart it.");

@@ -122,7 +122,6 @@ class ConfigApisTest {
     void whatOnlyAFileCanSetIsRejectedWhileTheBrokerRuns() {
         assertThat(set(BROKER, "auto.create.topics.enable", "false")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "listeners", "PLAINTEXT://:9999")).isEqualTo(Errors.INVALID_REQUEST);
-        assertThat(set(BROKER, "cordoned.log.dirs", "*")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "no.such.name", "1")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "log.retention.ms", "soon")).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(set(BROKER, "log.retention.ms", "0")).isEqualTo(Errors.INVALID_REQUEST);
@@ -130,6 +129,15 @@ class ConfigApisTest {
                 .isEqualTo(Errors.INVALID_REQUEST);
         assertThat(described(BROKER, "auto.create.topics.enable").readOnly()).isTrue();
         assertThat(describe(DEFAULT_BROKER)).isEmpty();
+    }
+
+    @Test
+    void onlyOneWholeBrokerCanBeCordoned() {
+        assertThat(set(DEFAULT_BROKER, "cordoned.log.dirs", "*")).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(set(BROKER, "cordoned.log.dirs", "/data/2")).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(set(BROKER, "cordoned.log.dirs", "*")).isEqualTo(Errors.NONE);
+        assertThat(described(BROKER, "cordoned.log.dirs").value()).isEqualTo("*");
+        assertThat(set(BROKER, "cordoned.log.dirs", "")).isEqualTo(Errors.NONE);
     }
 
     /** Kafka's reassignment tool, Cruise Control and Kubernetes operators change these, and stop if one is rejected. */

@@ -14,7 +14,6 @@ class DynamicKeysTest {
                 .filteredOn(name -> !DynamicKeys.isAccepted(name) && !name.startsWith("ssl."))
                 .containsExactlyInAnyOrder(
                         "config.providers",
-                        "cordoned.log.dirs",
                         "listener.security.protocol.map",
                         "listeners",
                         "metric.reporters",

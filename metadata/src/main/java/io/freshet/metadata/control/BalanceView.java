@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.PendingReassignment;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
 import io.freshet.metadata.balance.BalanceDescription.MoveInProgress;
@@ -58,6 +59,9 @@ record BalanceView(
         }
         if (broker.isLeaving()) {
             return "it is drained";
+        }
+        if (MemberState.isCordoned(image, broker.brokerId())) {
+            return "it is cordoned by " + MemberState.CORDONED_CONFIG;
         }
         if (settings.isExcluded(broker.brokerId())) {
             return "it is excluded by " + BalanceSettings.EXCLUDE_BROKERS;

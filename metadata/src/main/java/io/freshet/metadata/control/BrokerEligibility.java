@@ -41,6 +41,18 @@ record BrokerEligibility(
         return isServing && !isLeaving;
     }
 
+    /** The brokers that take over the partitions of others: the welcome ones, but cordoned ones only if there are no others. */
+    static List<Integer> successors(MetadataImage image, Map<Integer, BrokerEligibility> standings) {
+        List<Integer> welcome = standings.values().stream()
+                .filter(BrokerEligibility::isWelcome)
+                .map(BrokerEligibility::brokerId)
+                .toList();
+        List<Integer> open = welcome.stream()
+                .filter(id -> !MemberState.isCordoned(image, id))
+                .toList();
+        return open.isEmpty() ? welcome : open;
+    }
+
     /** The same broker once it is gone and its S3 WALs are sealed. */
     BrokerEligibility lost() {
         return new BrokerEligibility(

@@ -48,11 +48,7 @@ final class ElectionCommands {
         this.type = type;
         this.standings = BrokerEligibility.of(state);
         this.spread = new PartitionDistributor(
-                standings.values().stream()
-                        .filter(BrokerEligibility::isWelcome)
-                        .map(BrokerEligibility::brokerId)
-                        .toList(),
-                LeaderMoves.ledCounts(state.image()));
+                BrokerEligibility.successors(state.image(), standings), LeaderMoves.ledCounts(state.image()));
     }
 
     static Decision<ElectLeadersResponseData> elect(Speculation state, ElectLeadersRequestData request) {

@@ -113,7 +113,7 @@ final class FailoverPlanner {
 
     /** Brokers that may lead more; drained ones only if there are no others. */
     private List<Integer> takers() {
-        List<Integer> welcome = ids(BrokerEligibility::isWelcome);
+        List<Integer> welcome = BrokerEligibility.successors(image, standings);
         return welcome.isEmpty() ? ids(eligibility -> eligibility.isServing() && !eligibility.isStopping()) : welcome;
     }
 

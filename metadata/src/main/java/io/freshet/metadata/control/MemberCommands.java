@@ -159,15 +159,22 @@ final class MemberCommands {
         List<ApiMessageAndVersion> records =
                 new ArrayList<>(drain(state, brokerId, false).records());
         if (MemberState.isDrainedByConfig(state.image(), brokerId)) {
-            ConfigRecord removal = new ConfigRecord()
-                    .setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(Integer.toString(brokerId))
-                    .setName(MemberState.DRAINED_CONFIG)
-                    .setValue(null);
-            records.add(new ApiMessageAndVersion(removal, (short) 0));
+            records.add(configRemoval(brokerId, MemberState.DRAINED_CONFIG));
+        }
+        if (MemberState.isCordoned(state.image(), brokerId)) {
+            records.add(configRemoval(brokerId, MemberState.CORDONED_CONFIG));
         }
         records.add(unregistration(known));
         return Decision.of(records, true);
+    }
+
+    private static ApiMessageAndVersion configRemoval(int brokerId, String name) {
+        ConfigRecord removal = new ConfigRecord()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName(Integer.toString(brokerId))
+                .setName(name)
+                .setValue(null);
+        return new ApiMessageAndVersion(removal, (short) 0);
     }
 
     static ApiMessageAndVersion unregistration(BrokerRegistration known) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.balance.ClusterLoad;
 import io.freshet.metadata.balance.ZoneShares;
 import io.freshet.metadata.state.ClusterState.Speculation;
@@ -30,7 +31,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  * Where new partitions go: leaders evenly over the brokers that want more, within a topic first, then over its zones
  * ({@link ZoneShares}), then over all topics; the
  * names of the other replicas after them, on other racks as far as there are any. If those brokers are too few,
- * stopped and drained ones complete the list. It is never longer than the number of registered brokers. Counts what it has placed: one for all topics of a command. Metadata thread.
+ * stopped, drained and cordoned ones complete the list. It is never longer than the number of registered brokers. Counts what it has placed: one for all topics of a command. Metadata thread.
  */
 final class Placement {
     private final MetadataImage image;
@@ -45,7 +46,9 @@ final class Placement {
 
     Placement(MetadataImage image, Collection<BrokerEligibility> brokers) {
         this.image = image;
-        this.active = brokers.stream().filter(BrokerEligibility::isWelcome).toList();
+        this.active = brokers.stream()
+                .filter(broker -> broker.isWelcome() && !MemberState.isCordoned(image, broker.brokerId()))
+                .toList();
         this.registered = brokers.stream()
                 .filter(broker -> image.cluster().broker(broker.brokerId()) != null)
                 .toList();
@@ -82,7 +85,7 @@ final class Placement {
         List<Integer> next(int replicationFactor) {
             if (active.isEmpty()) {
                 throw new InvalidReplicationFactorException("Unable to replicate the partition " + replicationFactor
-                        + " time(s): All brokers are currently fenced, drained or in controlled shutdown.");
+                        + " time(s): All brokers are currently fenced, drained, cordoned or in controlled shutdown.");
             }
             List<Integer> replicas = new ArrayList<>();
             Set<Optional<String>> racks = new HashSet<>();
@@ -151,11 +154,15 @@ final class Placement {
     }
 
     void requireValid(List<Integer> replicas) {
-        requireValid(image, replicas);
+        requireValid(image, replicas, List.of());
     }
 
-    /** Validates a manual replica assignment. The first active broker becomes the owner of a new partition. */
-    static void requireValid(MetadataImage image, List<Integer> replicas) {
+    /**
+     * Validates a manual replica assignment. The first active broker becomes the owner of a new partition.
+     *
+     * @param present the partition's current replicas, which may be cordoned
+     */
+    static void requireValid(MetadataImage image, List<Integer> replicas, List<Integer> present) {
         if (replicas.isEmpty()) {
             throw new InvalidReplicaAssignmentException(
                     "The manual partition assignment includes an empty replica list.");
@@ -165,6 +172,10 @@ final class Placement {
             if (image.cluster().broker(broker) == null) {
                 throw new InvalidReplicaAssignmentException("The manual partition assignment includes broker " + broker
                         + ", but no such broker is registered.");
+            }
+            if (!present.contains(broker) && MemberState.isCordoned(image, broker)) {
+                throw new InvalidReplicaAssignmentException("The manual partition assignment includes broker " + broker
+                        + ", which is cordoned by " + MemberState.CORDONED_CONFIG + ".");
             }
             if (!seen.add(broker)) {
                 throw new InvalidReplicaAssignmentException(

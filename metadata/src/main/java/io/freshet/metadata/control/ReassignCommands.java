@@ -82,7 +82,7 @@ final class ReassignCommands {
             return change.cancel();
         }
         List<Integer> target = wanted.replicas();
-        Placement.requireValid(state.image(), target);
+        Placement.requireValid(state.image(), target, LeaderMoves.boxed(partition.replicas));
         int present = LeaderMoves.wantedReplicas(partition).size();
         if (!mayChangeFactor && target.size() != present) {
             throw new InvalidReplicationFactorException("The replication factor is changed from " + present + " to "

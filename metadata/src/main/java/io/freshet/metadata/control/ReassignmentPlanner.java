@@ -103,10 +103,7 @@ final class ReassignmentPlanner {
     }
 
     private void emptyLeavers(Map<Uuid, Map<Integer, Integer>> pendingTargets) {
-        List<Integer> welcome = standings.values().stream()
-                .filter(BrokerEligibility::isWelcome)
-                .map(BrokerEligibility::brokerId)
-                .toList();
+        List<Integer> welcome = BrokerEligibility.successors(image, standings);
         PartitionDistributor spread = new PartitionDistributor(welcome, LeaderMoves.ledCounts(image));
         if (welcome.isEmpty()) {
             return;

@@ -46,7 +46,7 @@ final class ReplicaLists {
             Brokers brokers = new Brokers(image.cluster().brokers().keySet(), new ArrayList<>(), new HashSet<>());
             for (BrokerEligibility broker :
                     BrokerEligibility.of(image, members, List.of()).values()) {
-                if (broker.isWelcome()) {
+                if (broker.isWelcome() && !MemberState.isCordoned(image, broker.brokerId())) {
                     brokers.substitutes.add(broker.brokerId());
                 }
             }

@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -153,6 +154,47 @@ class AbsentBrokersTest implements Clock {
         assertThat(BrokerEligibility.isDrained(
                         state.image(), state.manifests().member(2).orElseThrow(), 2))
                 .isFalse();
+    }
+
+    @Test
+    void aCordonedBrokerReceivesNoPartitionsUntilItIsUnregistered() {
+        start(Map.of());
+        join(2, "s3");
+        join(3, "s3");
+        cordon(2);
+        createTopic(2, 12);
+        assertThat(state.image().topics().getTopic("orders").partitions().values())
+                .allSatisfy(partition -> assertThat(partition.replicas).containsOnly(1, 3));
+        assertThat(reassign(List.of(1, 2))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+
+        running.remove(3);
+        pass(2 * SESSION_MS);
+        commit(controller.unregisterBroker(3));
+        pass(500);
+        assertThat(state.image().topics().getTopic("orders").partitions().values())
+                .allSatisfy(partition -> assertThat(partition.replicas).containsExactly(1));
+
+        running.remove(2);
+        pass(2 * SESSION_MS);
+        commit(controller.unregisterBroker(2));
+        join(2, "s3");
+        assertThat(partition().replicas).containsOnly(1, 2);
+    }
+
+    @Test
+    void aCordonedBrokerKeepsItsPartitionsAndTakesOverIfNoOtherCan() {
+        start(Map.of());
+        join(2, "s3");
+        createTopic(List.of(1, 2));
+        cordon(1);
+        cordon(2);
+        pass(500);
+        assertThat(state.manifests().pendingReassignments()).isEmpty();
+        assertThat(reassign(List.of(2, 1))).isEqualTo(Errors.NONE);
+
+        running.remove(1);
+        pass(2 * SESSION_MS);
+        assertThat(partition().leader).isEqualTo(2);
     }
 
     @Test
@@ -291,13 +333,27 @@ class AbsentBrokersTest implements Clock {
         start();
         join(2, "s3");
         createTopic(3);
-        List<Integer> target = List.of(partition().leader);
-        commit(controller.alterPartitionReassignments(new AlterPartitionReassignmentsRequestData()
-                .setTopics(List.of(new ReassignableTopic()
-                        .setName("orders")
-                        .setPartitions(List.of(new ReassignablePartition().setReplicas(target)))))));
+        reassign(List.of(partition().leader));
         join(3, "s3");
         assertThat(partition().replicas).hasSize(1);
+    }
+
+    private void cordon(int id) {
+        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
+        commit(controller.legacyAlterConfigs(Map.of(broker, Map.of("cordoned.log.dirs", "*")), false));
+    }
+
+    private Errors reassign(List<Integer> target) {
+        AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData()
+                .setTopics(List.of(new ReassignableTopic()
+                        .setName("orders")
+                        .setPartitions(List.of(new ReassignablePartition().setReplicas(target)))));
+        return Errors.forCode(commit(controller.alterPartitionReassignments(request))
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode());
     }
 
     private Map<Integer, Long> preferredCounts() {
