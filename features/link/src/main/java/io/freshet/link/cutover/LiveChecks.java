@@ -143,7 +143,8 @@ final class LiveChecks implements Gates.Checks {
                                 .map(
                                         end -> "The source has records of " + end.getKey() + " before offset "
                                                 + end.getValue()
-                                                + " that this cluster lacks. Move the producer that wrote them, and produce them here again.")
+                                                + " that this cluster lacks. If a producer wrote them there, move it and produce them here again."
+                                                + " If the source only repeated a transaction marker, no record is missing here.")
                                 .sorted()
                                 .toList()));
     }

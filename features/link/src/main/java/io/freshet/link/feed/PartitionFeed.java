@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.feed;
 
+import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.link.digest.LocalBatches;
 import io.freshet.link.digest.RecordComparer;
 import io.freshet.link.digest.SourceBroker.Fetched;
@@ -20,8 +23,12 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.server.common.TransactionVersion;
+import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +45,7 @@ final class PartitionFeed {
     static final long RETRY_MS = 500;
     static final long IDLE_CHECK_MS = 5_000;
 
+    private static final long APPEND_TIMEOUT_MS = 30_000;
     private static final long MARKER_POLL_MS = 20;
     private static final int IMMEDIATE_MARKER_POLLS = 5;
     private static final int MAX_MARKER_POLLS = 200;
@@ -59,6 +67,9 @@ final class PartitionFeed {
 
     /** The source's producer state does not accept the next batch. */
     private boolean dropsProducer;
+
+    /** Whether the check compares the offset after this cluster's log. */
+    private boolean isSourceAhead;
 
     private int sentRecords;
     private int sentBytes;
@@ -177,8 +188,13 @@ final class PartitionFeed {
 
     /** Returns whether the source's last record must be passed to {@link #onLastRecord}. */
     boolean onSourceOffsets(long epoch, long start, long highWatermark, long end) {
-        if (end > log.logEndOffset()) {
-            stopForeign("The source ends at offset " + end + ", but this cluster at " + log.logEndOffset());
+        long localEnd = log.logEndOffset();
+        isSourceAhead = end > localEnd;
+        if (isSourceAhead && highWatermark > localEnd && start <= localEnd) {
+            tail.forget();
+            return tail.begin(localEnd, localEnd + 1);
+        } else if (isSourceAhead) {
+            stopAhead(end);
         } else if (end != highWatermark || end > log.highWatermark()) {
             retry("The records before offset " + end + " are not replicated yet; check the source's replicas");
         } else if (end < progress.fedOffset()) {
@@ -201,13 +217,17 @@ final class PartitionFeed {
 
     /** Begins the local read for {@link #onLastRecord}. */
     CompletableFuture<LocalBatches> readLastRecord() {
-        return LocalBatches.start(log, tail.offset(), tail.offset() + 1, 1);
+        return LocalBatches.start(log, tail.offset(), Math.min(tail.offset() + 1, log.highWatermark()), 1);
     }
 
     /** Blocks. */
     void onLastRecord(long epoch, long end, Fetched source, CompletableFuture<LocalBatches> read) {
         if (source.error() != Errors.NONE) {
             retry(source.error());
+            return;
+        }
+        if (isSourceAhead) {
+            adoptMarker(source.batches(), end);
             return;
         }
         // The cleaner stays below the fed offset, so no later record can have replaced the last one.
@@ -228,6 +248,37 @@ final class PartitionFeed {
         } else {
             checked(epoch, end);
         }
+    }
+
+    /**
+     * Blocks. A coordinator of the source that fails can repeat the feed's last marker. If this cluster has not used that offset yet, the
+     * same marker makes the logs equal again. It ends no transaction here.
+     */
+    private void adoptMarker(List<RecordBatch> source, long end) {
+        long offset = tail.offset();
+        RecordBatch marker = source.stream()
+                .filter(batch ->
+                        batch.baseOffset() == offset && batch.isControlBatch() && ProduceBatches.isDense(batch))
+                .findFirst()
+                .orElse(null);
+        recheck();
+        if (log.logEndOffset() != offset || !maySend()) {
+            return;
+        }
+        if (marker == null || log.lastStableOffset() != offset) {
+            stopAhead(end);
+            return;
+        }
+        MemoryRecords records = MemoryRecords.withEndTransactionMarker(
+                marker.maxTimestamp(),
+                marker.producerId(),
+                marker.producerEpoch(),
+                EndTransactionMarker.deserialize(marker.iterator().next()));
+        AppendParams params = new AppendParams(
+                AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL, TransactionVersion.TV_0.featureLevel());
+        var durable = log.append(records, SharedBytes.unpooled(records.buffer()), params)
+                .durable();
+        Waiting.forResponse(durable, APPEND_TIMEOUT_MS, "This cluster's storage");
     }
 
     private void checked(long epoch, long end) {
@@ -400,6 +451,10 @@ final class PartitionFeed {
         recheck();
         resumeAtMs = Math.max(resumeAtMs, nowMs() + RETRY_MS);
         progress.stall(problem);
+    }
+
+    private void stopAhead(long end) {
+        stopForeign("The source ends at offset " + end + ", but this cluster at " + log.logEndOffset());
     }
 
     private void stopForeign(String finding) {

@@ -221,6 +221,33 @@ class FeedRoundTest {
     }
 
     @Test
+    void markersThatTheSourceRepeatsBeyondTheEndOfThisLogAreAppendedHereToo() {
+        local.write(transactional(1), marker(1, true));
+        run(1_000);
+        source.append(marker(100, true));
+        source.append(marker(101, false));
+        run(PartitionFeed.IDLE_CHECK_MS + 1_000);
+        assertThat(status().isDrainedIn(epoch)).isTrue();
+
+        local.write(plain("next"));
+        feed = newLeader();
+        run(1_000);
+        assertThat(source.batches)
+                .map(FeedRoundTest::kind)
+                .containsExactly("data", "COMMIT", "COMMIT", "ABORT", "data");
+        assertThat(status().isDrainedIn(epoch)).isTrue();
+    }
+
+    @Test
+    void aForeignTransactionBeyondTheEndOfThisLogIsNotAppendedHere() {
+        source.append(transactional(9));
+        source.append(marker(9, true));
+        run(1_000);
+        assertThat(status().problem()).contains("ends at offset 2", "no way back");
+        assertThat(local.logEndOffset).isZero();
+    }
+
+    @Test
     void anOpenTransactionIsNotFed() {
         local.write(plain("a"), transactional(1));
         local.lastStableOffset = 1;
@@ -344,7 +371,10 @@ class FeedRoundTest {
 
         @Override
         public Appended append(MemoryRecords records, SharedBytes memory, AppendParams params) {
-            throw new UnsupportedOperationException();
+            assertThat(params.transactionVersion()).as("required for a marker").isNotNegative();
+            write(records);
+            return new Appended(
+                    logEndOffset - 1, logEndOffset, -1, 0, CompletableFuture.completedFuture(logEndOffset), false);
         }
 
         @Override
