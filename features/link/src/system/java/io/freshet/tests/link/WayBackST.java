@@ -121,6 +121,8 @@ class WayBackST {
     }
 
     @Test
+    // The broker is shared, and after its restart it reports the topic of an earlier test again.
+    @Expects("The topic was deleted and re-created at the source")
     void interleavedTransactionsKeepTheirOffsetsThroughARestartAndAReturn() throws Exception {
         String topic = switched(2, Map.of());
         List<String> committed = new ArrayList<>();
