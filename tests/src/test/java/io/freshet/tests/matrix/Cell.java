@@ -64,13 +64,9 @@ final class Cell {
             // Any retry can disorder its sequence numbers, and it reuses them after a failure.
             case SARAMA_IDEMPOTENT ->
                 (failed > 0 && (isKill || isPlanned) ? 0 : lost) + resent + duplicated + reordered + skipped;
-            // With its default of acks=0, a write to a stopping broker is lost, or fails once the port is closed: its
-            // retries can end before it refreshes its metadata. A failed commit skips the record.
-            case KAFKA_GO ->
-                (isKill || fault == Fault.ROLLING_RESTART ? 0 : failed)
-                        + duplicated
-                        + reordered
-                        + Math.max(0, skipped - consumerErrors);
+            // The default is acks=0. Its retries can end before it refreshes its metadata, and a failed commit skips
+            // the record.
+            case KAFKA_GO -> (isKill ? 0 : failed) + duplicated + reordered + Math.max(0, skipped - consumerErrors);
             case KAFKA_GO_ACKS_ALL ->
                 (isKill || isPlanned ? 0 : failed)
                         + lost
