@@ -7,6 +7,7 @@ import io.freshet.schemas.formats.client.TestRegistry;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.index.DeleteMode;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +192,38 @@ class UpsertKeysTest {
             assertThat(items.rows(warehouse).get(0)).contains("_row_key=mine");
             assertThat(items.check(warehouse).findings()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1", "id, 0"})
+    void aNewFieldInTheKeyIsReportedOnce(String keyColumns, int warnings) throws IOException {
+        StringWriter log = new StringWriter();
+        WriterAppender appender = WriterAppender.createAppender(null, null, log, "keys", false, true);
+        Logger root = LoggerContext.getContext(false).getRootLogger();
+        appender.start();
+        root.addAppender(appender);
+        try (TestRegistry registry = new TestRegistry();
+                Warehouse warehouse = Warehouse.create(directory)) {
+            PublishedTopic items = topic("protobuf", keyColumns);
+            items.settings.put("table.schema.registry", registry.url());
+            int key = registry.register("s", "PROTOBUF", "syntax = \"proto3\"; message Key { int32 id = 1; }");
+            int wider = registry.register(
+                    "s", "PROTOBUF", "syntax = \"proto3\"; message Key { int32 id = 1; string region = 2; }");
+            int value = registry.register(
+                    "s", "PROTOBUF", "syntax = \"proto3\"; message Item { int32 v = 1; int32 id = 2; }");
+            items.topic.add(0, framed(key, 0, 8, 1), framed(value, 0, 8, 1, 16, 1));
+            items.publish(warehouse);
+            for (int v = 2; v <= 3; v++) {
+                items.topic.add(0, framed(wider, 0, 8, 1), framed(value, 0, 8, v, 16, 1));
+                items.publish(warehouse);
+            }
+            assertThat(values(items.table(warehouse))).hasSize(1 + warnings).contains("3");
+        } finally {
+            root.removeAppender(appender);
+        }
+        assertThat(log.toString().lines().filter(line -> line.contains("The key of upsert table")))
+                .hasSize(warnings)
+                .allMatch(line -> line.contains(".region at offset 1 "));
     }
 
     @Test

@@ -33,9 +33,13 @@ import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.types.Types.StructType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Derives what decoded records do to an upsert table. Used by one thread, for one commit. */
 final class KeyedRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyedRecords.class);
+
     /** Debezium's headers on the delete and on the create of a key change. */
     private static final String NEW_KEY = "__debezium.newkey";
 
@@ -137,6 +141,25 @@ final class KeyedRecords {
         }
     }
 
+    /** The fields that a key which is a struct gains in {@code next}. A renamed field is not new. */
+    private List<String> newKeyFields(RowLayout next) {
+        List<String> before = keyFields(keys, layout);
+        List<String> after = keyFields(RowKeys.of(table.table(), next), next);
+        return keys.exists() && after.size() > before.size()
+                ? after.stream().filter(name -> !before.contains(name)).toList()
+                : List.of();
+    }
+
+    private static List<String> keyFields(RowKeys keys, RowLayout layout) {
+        List<String> columns = keys.paths().stream()
+                .map(path -> path.stream().map(NestedField::name).collect(Collectors.joining(".")))
+                .toList();
+        return layout.schema().idToName().values().stream()
+                .filter(name -> columns.stream().anyMatch(column -> RowFiller.isWithin(name, column)))
+                .sorted()
+                .toList();
+    }
+
     private void requireEmpty(String droppedColumn, ConsumerRecord<?, ?> record) {
         if (!isEmpty()) {
             throw new IdentityChange(
@@ -170,8 +193,10 @@ final class KeyedRecords {
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
             @Nullable DecodedValue key,
             @Nullable DecodedValue value) {
+        List<String> newKeyFields = List.of();
         if (current != layout) {
             requireSameColumns(current, record);
+            newKeyFields = newKeyFields(current);
         }
         use(current);
         Change change = value == null ? Change.DELETE : value.change();
@@ -193,6 +218,17 @@ final class KeyedRecords {
             sources.truncate(record, change);
         } else if (converted.change() != null) {
             sources.add(record, change, isKeyedByRecord ? key : null);
+        }
+        if (!newKeyFields.isEmpty()) {
+            LOG.warn(
+                    "The key of upsert table {} gains {} at offset {} of {}-{}. As in log compaction, a key that sets a new field is a"
+                            + " different key, so it does not replace or delete an earlier row. If it should, publish to a new table with"
+                            + " table.key.columns set to the fields that identify a row.",
+                    table.table().name(),
+                    String.join(", ", newKeyFields),
+                    record.offset(),
+                    record.topic(),
+                    record.partition());
         }
         return converted;
     }
