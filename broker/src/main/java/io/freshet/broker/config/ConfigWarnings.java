@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.config;
 
+import io.freshet.metadata.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,11 @@ final class ConfigWarnings {
             notes.add(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG
                     + " is empty, so share groups lose their acknowledgements whenever a partition moves."
                     + " Remove this setting.");
+        }
+        if (!values.getOrDefault(MemberState.CORDONED_CONFIG, "").isBlank()) {
+            notes.add(
+                    MemberState.CORDONED_CONFIG
+                            + " has no effect in this file, so the broker receives new partitions. Set it to * with kafka-configs.sh.");
         }
         List<String> directories = kafka.logDirs();
         if (directories.size() > 1) {

@@ -149,6 +149,16 @@ class ServerConfigTest {
                 .contains("super.users has no effect without authorizer.class.name");
     }
 
+    @Test
+    void warnsOfAStaticCordon() {
+        Map<String, String> values = minimal();
+        values.put("cordoned.log.dirs", "*");
+        assertThat(ServerConfig.of(values).notes())
+                .singleElement()
+                .asString()
+                .contains("cordoned.log.dirs has no effect in this file");
+    }
+
     private static Map<String, String> withAuthorizer() {
         Map<String, String> values = minimal();
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
