@@ -159,14 +159,14 @@ public final class WalWiring {
         }
         return express.stores().stream()
                 .filter(store -> !store.isAvailable())
-                .map(store -> "the express WAL has no spare store, because " + store.uri() + " is unavailable: "
-                        + store.problem())
+                .map(store -> "the " + describe(WalKeys.EXPRESS) + " has no spare store, because " + store.uri()
+                        + " is unavailable: " + store.problem())
                 .toList();
     }
 
     private Optional<String> stall(String lane) {
         String what = lane.equals(WalKeys.EXPRESS)
-                ? "the express WAL is waiting for its stores: "
+                ? "the " + describe(lane) + " is waiting for its stores: "
                 : "the S3 WAL is waiting for the object store: ";
         return Optional.ofNullable(slotWals.get(lane)).flatMap(S3Wal::stalledBy).map(why -> what + why.getMessage());
     }
@@ -266,8 +266,11 @@ public final class WalWiring {
         };
     }
 
-    private static String describe(String lane) {
-        return lane.equals(WalKeys.EXPRESS) ? "express WAL" : "S3 WAL";
+    private String describe(String lane) {
+        if (!lane.equals(WalKeys.EXPRESS)) {
+            return "S3 WAL";
+        }
+        return settings.isReplicated() ? "replicated WAL" : "express WAL";
     }
 
     /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */

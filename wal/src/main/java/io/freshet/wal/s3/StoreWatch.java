@@ -401,7 +401,7 @@ final class StoreWatch {
         }
         return Optional.of(new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The express WAL needs two of its three stores, but these are unavailable: "
-                        + String.join("; ", problems) + ". Writes to it wait until a second store is available"));
+                "The WAL needs two of its three stores, but these are unavailable: " + String.join("; ", problems)
+                        + ". Writes to it wait until a second store is available"));
     }
 }
