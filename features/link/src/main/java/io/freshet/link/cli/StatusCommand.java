@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
 /** {@code freshet link status}. */
 @Command(
         name = "status",
-        description = "Shows the phase, progress and problems of linked topics.",
+        description =
+                "Shows the phase, progress and problems of linked topics. Exits with 0 even if it lists problems; freshet status exits with 1 then.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init")
 final class StatusCommand implements Callable<Integer> {
