@@ -99,13 +99,11 @@ final class GroupOffsets {
     }
 
     /** The source cannot make a consumer wait for a transaction of this cluster, so a return must not write offsets that one may replace. */
-    void requireStable(Set<String> returnedTopics, Set<TopicPartition> stable) {
-        local.keySet().stream()
-                .filter(partition -> returnedTopics.contains(partition.topic()) && !stable.contains(partition))
-                .forEach(partition -> postpone(
-                        partition,
-                        "A transaction has a pending offset for " + partition
-                                + ". Stop its producer, and retry when the transaction has ended or timed out."));
+    void postponeUnstable(TopicPartition partition) {
+        postpone(
+                partition,
+                "A transaction has a pending offset for " + partition
+                        + ". Stop its producer, and retry when the transaction has ended or timed out.");
     }
 
     void fail(String reason) {

@@ -52,16 +52,19 @@ final class GroupPass {
 
     /** @param groups each with the topics whose positions in this cluster are also written to the source */
     Map<Group, GroupOutcome> run(Map<Group, Set<String>> groups) {
-        Set<Group> returned = new HashSet<>(groups.keySet());
-        returned.removeIf(
-                group -> group.isShare() || groups.getOrDefault(group, Set.of()).isEmpty());
-        var stable = local.offsets(returned, true, (group, e) -> {});
-        read(groups.keySet());
-        returned.retainAll(compared.keySet());
-        returned.forEach(group -> Objects.requireNonNull(compared.get(group))
-                .requireStable(
-                        groups.getOrDefault(group, Set.of()),
-                        stable.getOrDefault(group, Map.of()).keySet()));
+        LocalCommits commits = new LocalCommits(context.broker(), local);
+        Map<Group, Future<List<TopicPartition>>> pending = new HashMap<>();
+        groups.forEach((group, topics) -> {
+            if (!group.isShare() && !topics.isEmpty()) {
+                pending.put(group, commits.unstable(group.name(), topics));
+            }
+        });
+        var unstable = Calls.each(pending, (group, e) -> outcomes.put(group, GroupOutcome.failed(group, e)));
+        Set<Group> remaining = new HashSet<>(groups.keySet());
+        remaining.removeAll(outcomes.keySet());
+        read(remaining);
+        compared.forEach(
+                (group, offsets) -> unstable.getOrDefault(group, List.of()).forEach(offsets::postponeUnstable));
         BiFunction<Group, GroupOffsets, Map<TopicPartition, OffsetAndMetadata>> outgoing =
                 (group, offsets) -> offsets.outgoingIn(groups.getOrDefault(group, Set.of()));
         requireSameTopics(outgoing);
@@ -71,7 +74,6 @@ final class GroupPass {
                         compared.keySet().stream().filter(Group::isShare).toList(),
                         (group, e) ->
                                 Objects.requireNonNull(compared.get(group)).notConfigured(e));
-        LocalCommits commits = new LocalCommits(context.broker(), local);
         commit(
                 (group, offsets) -> offsets.incoming,
                 commits::commit,

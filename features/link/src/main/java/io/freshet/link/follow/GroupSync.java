@@ -87,13 +87,19 @@ public final class GroupSync {
      * that the source orders. In a topic that stays switched, the source may not have the offset yet.
      */
     public List<GroupOutcome> toSource(Link link, Set<String> topics) {
-        Set<Group> groups = new Groups(clusters.local())
-                .withOffsets(selected(link, clusters.local(), true).keySet(), topics);
+        Set<Group> others = new HashSet<>(selected(link, clusters.local(), true).keySet());
+        Set<Group> groups = new Groups(clusters.local()).withOffsets(others, topics);
+        others.removeIf(group -> group.isShare() || groups.contains(group));
         Set<String> written = new HashSet<>(topics);
         context.store().current().topicsOf(link.name()).stream()
                 .filter(topic -> topic.phase() == Phase.COPYING)
                 .forEach(topic -> written.add(topic.name()));
-        return passes.compare(link, groups, written);
+        List<GroupOutcome> outcomes = new ArrayList<>(passes.compare(link, groups, written));
+        // An unfinished transaction may have a group's first offsets for the topics.
+        passes.compare(link, others, topics).stream()
+                .filter(outcome -> outcome.status() == GroupOutcome.Status.OUTDATED)
+                .forEach(outcomes::add);
+        return outcomes;
     }
 
     /** The groups whose position in the topics the source may lack. */

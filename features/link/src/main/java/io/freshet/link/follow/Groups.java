@@ -171,17 +171,9 @@ record Groups(Admin admin, int readTimeoutMs) {
     /** Asks for all partitions, which {@link GroupPositions} never delays. A share group's offsets are its start offsets. */
     Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets(
             Set<Group> groups, BiConsumer<Group, FreshetException> onFailure) {
-        return offsets(groups, false, onFailure);
-    }
-
-    /** @param requireStable whether to omit the offsets that an unfinished transaction may replace */
-    Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets(
-            Set<Group> groups, boolean requireStable, BiConsumer<Group, FreshetException> onFailure) {
         var committed = admin.listConsumerGroupOffsets(
                 specs(groups, false, ListConsumerGroupOffsetsSpec::new),
-                new ListConsumerGroupOffsetsOptions()
-                        .requireStable(requireStable)
-                        .timeoutMs(readTimeoutMs));
+                new ListConsumerGroupOffsetsOptions().timeoutMs(readTimeoutMs));
         var shared = admin.listShareGroupOffsets(
                 specs(groups, true, ListShareGroupOffsetsSpec::new),
                 new ListShareGroupOffsetsOptions().timeoutMs(readTimeoutMs));

@@ -128,6 +128,11 @@ class MovedConsumersST {
     void aGroupMovesInEitherDirectionOnlyAfterTheTransactionWithItsOffsets() throws Exception {
         OwnLink link = OwnLink.create("unstable", source, cluster);
         TopicPartition partition = link.add(link.topicWith(10));
+        try (var first = link.beginCommit(cluster.bootstrap(), partition, 2)) {
+            link.assertRejected("return", "A transaction has a pending offset for " + partition);
+            first.abortTransaction();
+        }
+
         try (var consumer = link.consumer(cluster.bootstrap());
                 var producer = link.beginCommit(source.bootstrap(), partition, 4)) {
             assertThatThrownBy(() -> consumer.committed(Set.of(partition), Duration.ofSeconds(2)))
