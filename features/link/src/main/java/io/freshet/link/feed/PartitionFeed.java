@@ -49,6 +49,7 @@ final class PartitionFeed {
     private static final long MARKER_POLL_MS = 20;
     private static final int IMMEDIATE_MARKER_POLLS = 5;
     private static final int MAX_MARKER_POLLS = 200;
+    private static final int MAX_UNREPLICATED_CHECKS = 10;
 
     private final PartitionLog log;
     private final ToLongFunction<RecordBatch> abortOffsets;
@@ -70,6 +71,9 @@ final class PartitionFeed {
 
     /** Whether the check compares the offset after this cluster's log. */
     private boolean isSourceAhead;
+
+    /** Consecutive checks that could not read that offset. */
+    private int unreplicatedChecks;
 
     private int sentRecords;
     private int sentBytes;
@@ -190,10 +194,11 @@ final class PartitionFeed {
     boolean onSourceOffsets(long epoch, long start, long highWatermark, long end) {
         long localEnd = log.logEndOffset();
         isSourceAhead = end > localEnd;
+        unreplicatedChecks = isSourceAhead && highWatermark <= localEnd ? unreplicatedChecks + 1 : 0;
         if (isSourceAhead && highWatermark > localEnd && start <= localEnd) {
             tail.forget();
             return tail.begin(localEnd, localEnd + 1);
-        } else if (isSourceAhead) {
+        } else if (isSourceAhead && (highWatermark > localEnd || unreplicatedChecks > MAX_UNREPLICATED_CHECKS)) {
             stopAhead(end);
         } else if (end != highWatermark || end > log.highWatermark()) {
             retry("The records before offset " + end + " are not replicated yet; check the source's replicas");

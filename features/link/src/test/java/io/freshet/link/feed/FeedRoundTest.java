@@ -159,6 +159,8 @@ class FeedRoundTest {
         source.append(plain("foreign"));
         source.unreplicated = 1;
         run(PartitionFeed.IDLE_CHECK_MS);
+        assertThat(status().isDrainedIn(epoch)).isFalse();
+        run(PartitionFeed.IDLE_CHECK_MS);
         assertThat(status().problem()).contains("ends at offset 2", "no way back");
     }
 
@@ -235,6 +237,21 @@ class FeedRoundTest {
         assertThat(source.batches)
                 .map(FeedRoundTest::kind)
                 .containsExactly("data", "COMMIT", "COMMIT", "ABORT", "data");
+        assertThat(status().isDrainedIn(epoch)).isTrue();
+    }
+
+    @Test
+    void aRepeatedMarkerIsAppendedHereWhenTheSourceHasReplicatedIt() {
+        local.write(transactional(1), marker(1, true));
+        run(1_000);
+        source.append(marker(100, true));
+        source.unreplicated = 1;
+        run(PartitionFeed.IDLE_CHECK_MS + 1_000);
+        assertThat(status().problem()).contains("not replicated");
+
+        source.unreplicated = 0;
+        run(1_000);
+        assertThat(local.logEndOffset).isEqualTo(3);
         assertThat(status().isDrainedIn(epoch)).isTrue();
     }
 
