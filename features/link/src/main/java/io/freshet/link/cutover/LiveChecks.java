@@ -201,12 +201,14 @@ final class LiveChecks implements Gates.Checks {
         };
     }
 
-    private static List<String> content(List<Comparison> comparisons) {
+    static List<String> content(List<Comparison> comparisons) {
         return comparisons.stream()
                 .filter(comparison -> !comparison.matches())
                 .map(comparison -> comparison.topic() + "-" + comparison.partition() + ": "
                         + MessageSummaries.of(comparison.problem())
-                        + " If this persists, delete the topic in this cluster, so that it is copied again.")
+                        + (comparison.firstDifferingOffset() < 0
+                                ? " Retry."
+                                : " If this persists, delete the topic in this cluster, so that it is copied again."))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ package io.freshet.link.cutover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.link.copy.CopyStatus;
+import io.freshet.link.digest.Comparison;
 import io.freshet.link.forward.WriteStatus;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,16 @@ class FindingsTest {
     void theFeedsThroughputDependsOnTheRoundTrip() {
         assertThat(reports(0, -1, 0).tooFastToFeed(1_000_000)).isEmpty();
         assertThat(reports(0, -1, 0).tooFastToFeed(10_000_000)).hasSize(1);
+    }
+
+    @Test
+    void onlyADifferenceIsAReasonToDeleteTheCopy() {
+        assertThat(LiveChecks.content(List.of(new Comparison("a", 0, 0, -1, "Not compared: Cannot connect"))))
+                .containsExactly("a-0: Not compared: Cannot connect. Retry.");
+        assertThat(LiveChecks.content(List.of(new Comparison("a", 0, 0, 0, "The record at offset 0 differs"))))
+                .singleElement()
+                .asString()
+                .contains("delete the topic");
     }
 
     @Test
