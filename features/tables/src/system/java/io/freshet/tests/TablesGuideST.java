@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the examples of {@code docs/guides/tables.md}: its {@code sh} blocks are the commands, and its {@code text} blocks their output. Only
- * the ports differ, and the broker writes tables in its own process. The first example of each related guide follows.
+ * the ports differ, and the broker writes tables in its own process. One example of each related guide follows.
  */
 @Slow.Tables
 @LongRun
@@ -73,7 +73,8 @@ class TablesGuideST {
             assertThat(runFirstExample("table-upserts")).contains("Created topic customers");
             assertThat(runFirstExample("table-catalogs")).contains("\"sales\"", "\"clicks\"");
             assertThat(runFirstExample("schema-registry")).contains("\"Order\"", "[\"orders-value\"]");
-            assertThat(runFirstExample("cost")).contains("clicks");
+            page = guide("cost");
+            assertThat(run(steps("A running cluster").get(0).commands())).contains("clicks");
         } finally {
             server.stop();
         }
