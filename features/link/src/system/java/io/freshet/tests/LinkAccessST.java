@@ -183,6 +183,32 @@ class LinkAccessST {
     }
 
     @Test
+    void aReturnWarnsOfRestoredAclsAndAFinishOfNarrowedOnes() throws Exception {
+        String topic = source.createTopic("revoked", 1, Map.of());
+        AclBinding revoked = acl(ALLOW, "eve", READ, TOPIC, topic);
+        String[] switching = {"--topics", topic, "--quiet-period", "1s", "--accept", "access"};
+        copy(topic, acl(ALLOW, "alice", WRITE, TOPIC, topic), revoked);
+        eventually(
+                () -> assertThat(admin.describeAcls(revoked.toFilter()).values().get())
+                        .isNotEmpty());
+        link.succeed("switch", switching);
+        remove(admin, revoked);
+        eventually(
+                () -> assertThat(admin.describeAcls(revoked.toFilter()).values().get())
+                        .isEmpty());
+
+        link.succeed("return", "--topics", topic);
+        assertThat(link.transcript().lines().filter(line -> line.startsWith("Warning:") && line.contains(topic)))
+                .singleElement()
+                .asString()
+                .endsWith("--remove --allow-principal User:eve --operation Read --topic " + topic);
+
+        link.succeed("switch", switching);
+        link.succeed("finish", "--topics", topic);
+        assertThat(link.transcript()).contains("Warning: Prefixed and wildcard topic ACLs");
+    }
+
+    @Test
     void anOpenClusterNeedsAnExplicitChoice() throws Exception {
         String topic = source.createTopic("open", 1, Map.of());
         try (LinkedCluster cluster =

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
 
 /** What a switch or a return needs from the two clusters. */
 interface Clusters {
@@ -30,6 +31,9 @@ interface Clusters {
 
     /** What a switch without the source may lose, in whole sentences. */
     CompletableFuture<List<String>> losses(Link link, List<String> topics);
+
+    /** The ALLOWs that a return of the topics adds to this cluster. */
+    CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics);
 
     /**
      * The report of a partition's leader. A partition whose leader does not respond has none.

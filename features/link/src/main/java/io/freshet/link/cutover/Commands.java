@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
+import io.freshet.link.access.AclCommands;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Links;
@@ -24,6 +25,10 @@ import org.slf4j.LoggerFactory;
 final class Commands {
     private static final Logger LOG = LoggerFactory.getLogger(Commands.class);
     private static final long WAIT_MS = 15_000;
+    /** It lists no ACLs, because those that were removed to fence the source are no longer known. */
+    private static final String NARROWED_ACLS =
+            "Prefixed and wildcard topic ACLs were copied only for the linked topics."
+                    + " If clients rely on them to create or use other topics, such as a new changelog of Kafka Streams, add them here with kafka-acls.sh.";
 
     private final PhaseChanges changes;
     private final Clusters clusters;
@@ -167,17 +172,38 @@ final class Commands {
         }
         List<GateResult> results = gates.evaluate(GatedStep.RETURN, selected.link(), topics, request);
         String failed = GateResult.failures(results);
+        List<String> warnings = failed.isEmpty() ? restoredAcls(selected.link(), topics) : List.of();
         failed = failed.isEmpty() ? new FeedWaits(clusters, clock).awaitShortBacklog(selected.link(), topics) : failed;
         if (!failed.isEmpty()) {
             return result(false, "Nothing was returned. " + failed, topics, results);
         }
         String done = "The topics are returned. Writes are forwarded to the source again.";
         return report(
-                handover(selected, topics, Phase.RETURNING).returnToSource(),
-                done,
-                "Nothing was returned. ",
-                topics,
-                results);
+                        handover(selected, topics, Phase.RETURNING).returnToSource(),
+                        done,
+                        "Nothing was returned. ",
+                        topics,
+                        results)
+                .warnIfSucceeded(warnings);
+    }
+
+    /** Must be read before the return, after which the link copies them. */
+    private List<String> restoredAcls(Link link, List<LinkedTopic> topics) {
+        if (!link.selection().acls()) {
+            return List.of();
+        }
+        try {
+            var acls = new Deadline(clock, WAIT_MS)
+                    .await("comparing the ACLs", clusters.uncopiedAcls(link, names(topics)));
+            return MessageSummaries.firstOf(AclCommands.of("--remove", acls).stream()
+                    .map(command ->
+                            "The link now copies a permission that only the source had. To revoke it, remove it at the source, and then run here: "
+                                    + command)
+                    .toList());
+        } catch (FreshetException e) {
+            return List.of(MessageSummaries.of(e.getMessage())
+                    + " The link restores the ACLs that you removed only in this cluster.");
+        }
     }
 
     CutoverResult finish(CutoverRequest request) {
@@ -210,10 +236,12 @@ final class Commands {
         }
         changes.apply(changes.prepare(selected.links(), topics, Phase.FINISHED), new Deadline(clock, WAIT_MS));
         Links after = changes.current();
+        List<String> warnings = selected.link().selection().acls() ? List.of(NARROWED_ACLS) : List.of();
         return topics.stream()
                         .map(topic -> after.topic(topic.name()))
                         .allMatch(now -> now != null && now.phase() == Phase.FINISHED)
                 ? result(true, "The topics are finished. The source no longer receives their records.", topics, results)
+                        .warnIfSucceeded(warnings)
                 : result(false, "Nothing was finished. " + Handover.CONFLICT + "; retry.", topics);
     }
 

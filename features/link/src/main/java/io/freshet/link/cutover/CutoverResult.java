@@ -2,6 +2,7 @@
 package io.freshet.link.cutover;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The outcome of a command.
@@ -20,4 +21,9 @@ public record CutoverResult(
         List<String> topics,
         List<GateResult> gates,
         List<String> warnings,
-        long pausedMs) {}
+        long pausedMs) {
+    CutoverResult warnIfSucceeded(List<String> more) {
+        List<String> all = Stream.concat(warnings.stream(), more.stream()).toList();
+        return succeeded ? new CutoverResult(true, message, topics, gates, all, pausedMs) : this;
+    }
+}

@@ -4,10 +4,12 @@ package io.freshet.link.cutover;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.link.access.Acls;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.copy.CopyStatus;
 import io.freshet.link.copy.CopyStatuses;
 import io.freshet.link.feed.FeedStatuses;
+import io.freshet.link.follow.AclComparison;
 import io.freshet.link.follow.GroupSync;
 import io.freshet.link.forward.WriteStatus;
 import io.freshet.link.forward.WriteStatuses;
@@ -22,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
@@ -128,6 +131,17 @@ final class LiveClusters implements Clusters {
     @Override
     public CompletableFuture<List<String>> losses(Link link, List<String> topics) {
         return reports(link, topics).thenApply(LeaderReports::losses);
+    }
+
+    @Override
+    public CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics) {
+        return read(
+                link,
+                source -> AclComparison.uncopied(
+                        link,
+                        topics,
+                        source.acls(),
+                        Acls.in(context.broker().metadata().image())));
     }
 
     GroupChecks groups(Link link, List<String> topics) {

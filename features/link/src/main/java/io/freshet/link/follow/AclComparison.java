@@ -81,6 +81,16 @@ public final class AclComparison {
         return acl -> created.contains(AccessRound.fingerprint(acl));
     }
 
+    /** The ALLOWs of the source that this cluster lacks, and that the link copies while the topics follow the source. */
+    public static List<AclBinding> uncopied(
+            Link link, List<String> topics, Collection<AclBinding> atSource, Set<AclBinding> here) {
+        AclScope scope = new AclScope(Set.copyOf(topics), link.selection().groups(), atSource);
+        return atSource.stream()
+                .flatMap(acl -> scope.narrow(acl).stream())
+                .filter(acl -> Acls.isAllow(acl) && !here.contains(acl))
+                .toList();
+    }
+
     private void addPermissions(AclBinding acl) {
         operations(acl.pattern()).stream()
                 .filter(operation -> Acls.isAllow(acl) && Acls.includes(acl, operation))

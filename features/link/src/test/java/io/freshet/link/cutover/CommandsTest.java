@@ -4,6 +4,7 @@ package io.freshet.link.cutover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Phase;
 import java.util.List;
@@ -44,6 +45,29 @@ class CommandsTest {
                     .isEqualTo(GateResult.Status.ACCEPTED);
             assertThat(fake.phases()).containsOnly(Phase.SWITCHED);
         }
+    }
+
+    @Test
+    void aReturnSucceedsWithAWarningIfTheAclsCannotBeCompared() {
+        FakeClusters fake = new FakeClusters(Phase.SWITCHED);
+        var withAcls = new Link.Selection(List.of(), List.of(), true, false);
+        fake.store
+                .change(fake.store.current())
+                .put(new Link("old", "", "", "", withAcls, 0, 0))
+                .commit()
+                .join();
+
+        CutoverResult result = fake.commands.returnToSource(ALL);
+        assertThat(result.succeeded()).isTrue();
+        assertThat(result.warnings()).singleElement().asString().contains("no route", "restores the ACLs");
+    }
+
+    @Test
+    void aLinkWithoutAclsDoesNotWarnAboutThem() {
+        assertThat(new FakeClusters(Phase.SWITCHED).commands.returnToSource(ALL).warnings())
+                .isEmpty();
+        assertThat(new FakeClusters(Phase.SWITCHED).commands.finish(ALL).warnings())
+                .isEmpty();
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
 
 /** Two equal clusters with the topics a and b, a quorum and a clock. Each call is a step, before which a test can interfere. */
@@ -171,6 +172,11 @@ final class FakeClusters implements Clusters, Clock {
     public CompletableFuture<List<String>> losses(Link link, List<String> topics) {
         step("losses");
         return done(List.of("Some are missing."));
+    }
+
+    @Override
+    public CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics) {
+        return CompletableFuture.failedFuture(new IllegalStateException("no route"));
     }
 
     @Override
