@@ -202,7 +202,9 @@ class StatusST {
             assertThat(server.status().output()).contains("Broker 3 has lost its session 3 times");
             server.process().stop();
             server.process().start();
-            assertThat(server.get("/api/events")).contains("Broker 3 lost its session");
+            assertThat(server.get("/api/events").split("Broker 3 lost its session", -1))
+                    .as("the text around three events")
+                    .hasSize(4);
             server.hasOnly("sessions");
             clocks.set(0, Duration.ofMinutes(16));
             server.clears();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,8 @@ public final class EventLog {
     synchronized void add(Event event) {
         String text =
                 event.text().substring(0, Math.min(MAX_TEXT_LENGTH, event.text().length()));
-        unstored.add(new Event(event.atMs(), event.nodeId(), event.level(), text, event.topic(), event.key()));
+        unstored.add(new Event(
+                event.atMs(), event.nodeId(), event.level(), text, event.topic(), event.key(), event.endedEpoch()));
         if (unstored.size() > 4 * KEPT) {
             unstored.retainAll(latest(unstored.stream()));
         }
@@ -61,16 +63,25 @@ public final class EventLog {
                 latest(Stream.concat(own.stream(), stored().values().stream().map(EventLog::decode))));
     }
 
+    /** Counts times, because a broker of 0.4.0 stores an event again without its epoch. */
     long count(String key, long sinceMs) {
         return all().stream()
                 .filter(event -> event.key().equals(key) && event.atMs() >= sinceMs)
+                .map(Event::atMs)
+                .distinct()
                 .count();
     }
 
-    private static Set<Event> latest(Stream<Event> events) {
+    /** Newest first. Of the reports of one session's end, the earliest is kept. */
+    static Set<Event> latest(Stream<Event> events) {
+        Map<Object, Event> distinct = new HashMap<>();
+        events.forEach(event -> distinct.merge(
+                event.endedEpoch() == null ? event : List.of(event.nodeId(), event.endedEpoch()),
+                event,
+                BinaryOperator.maxBy(NEWEST_FIRST)));
         int[] counts = new int[2];
         Set<Event> kept = new LinkedHashSet<>();
-        for (Event event : events.distinct().sorted(NEWEST_FIRST).toList()) {
+        for (Event event : distinct.values().stream().sorted(NEWEST_FIRST).toList()) {
             if (counts[event.topic() == null ? 0 : 1]++ < KEPT) {
                 kept.add(event);
             }

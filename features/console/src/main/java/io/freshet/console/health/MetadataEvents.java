@@ -44,7 +44,7 @@ final class MetadataEvents implements MetadataNode.ImageListener {
             for (int id : image.cluster().brokers().keySet()) {
                 boolean isDrained = MemberState.isDrainedByConfig(image, id);
                 if (isDrained != MemberState.isDrainedByConfig(delta.image(), id)) {
-                    addBroker(id, Problem.NOTE, isDrained ? "is being drained" : "is no longer drained", "");
+                    addBroker(id, isDrained ? "is being drained" : "is no longer drained");
                 }
             }
         }
@@ -62,17 +62,17 @@ final class MetadataEvents implements MetadataNode.ImageListener {
     /** A broker reports its own start, because no other may be running. */
     private void brokerChanged(int id, @Nullable BrokerRegistration before, @Nullable BrokerRegistration now) {
         if (now == null) {
-            addBroker(id, Problem.NOTE, "was unregistered", "");
+            addBroker(id, "was unregistered");
         } else if (before == null) {
             return;
         } else if (!before.fenced() && (now.fenced() || now.epoch() != before.epoch())) {
-            if (before.inControlledShutdown()) {
-                addBroker(id, Problem.NOTE, "stopped", "");
+            if (before.inControlledShutdown() || now.inControlledShutdown()) {
+                addEnd(before, Problem.NOTE, "stopped", "");
             } else {
-                addBroker(id, Problem.BAD, "lost its session", EventLog.lostSession(id));
+                addEnd(before, Problem.BAD, "lost its session", EventLog.lostSession(id));
             }
         } else if (!before.inControlledShutdown() && now.inControlledShutdown()) {
-            addBroker(id, Problem.NOTE, "is shutting down and moving its partitions to other brokers", "");
+            addBroker(id, "is shutting down and moving its partitions to other brokers");
         }
     }
 
@@ -116,7 +116,11 @@ final class MetadataEvents implements MetadataNode.ImageListener {
         log.add(new Event(atMs, -1, Problem.NOTE, "Topic " + topic + " " + what, topic, ""));
     }
 
-    private void addBroker(int id, String level, String what, String key) {
-        log.add(new Event(atMs, id, level, "Broker " + id + " " + what, null, key));
+    private void addBroker(int id, String what) {
+        log.add(new Event(atMs, id, Problem.NOTE, "Broker " + id + " " + what, null, ""));
+    }
+
+    private void addEnd(BrokerRegistration ended, String level, String what, String key) {
+        log.add(new Event(atMs, ended.id(), level, "Broker " + ended.id() + " " + what, null, key, ended.epoch()));
     }
 }
