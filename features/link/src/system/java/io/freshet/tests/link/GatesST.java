@@ -11,6 +11,7 @@ import io.freshet.link.cutover.CutoverResult;
 import io.freshet.link.cutover.Gate;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each step that would lose, skip or strand something reports the risk and requires explicit acceptance. */
 @LongRun
 @Slow.Link
+// An idle feed finds the write to the source at its next check, which can be during a later test.
+@Expects("The feed of \\S+:forgotten-\\S+ to the source has stopped")
 class GatesST {
     private static KafkaProcess source;
     private static LinkedCluster cluster;

@@ -331,8 +331,13 @@ class WayBackST {
                                 .allMatch(condition));
     }
 
+    /** After a restart, the balancer can move a partition during its comparison, which then asks for a retry. */
     private List<Comparison> compare(String topic, Scope scope) throws Exception {
-        return new Digests(context()).compare(LINK, List.of(topic), scope).get();
+        Digests digests = new Digests(context());
+        return await().atMost(Duration.ofSeconds(40))
+                .until(
+                        () -> digests.compare(LINK, List.of(topic), scope).get(),
+                        all -> all.stream().noneMatch(found -> found.problem().endsWith("; retry")));
     }
 
     private LinkContext context() throws ReflectiveOperationException {
