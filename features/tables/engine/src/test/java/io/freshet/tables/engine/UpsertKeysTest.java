@@ -22,9 +22,11 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.WriterAppender;
+import org.apache.logging.log4j.core.config.Configurator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -200,8 +202,10 @@ class UpsertKeysTest {
         StringWriter log = new StringWriter();
         WriterAppender appender = WriterAppender.createAppender(null, null, log, "keys", false, true);
         Logger root = LoggerContext.getContext(false).getRootLogger();
+        Level level = root.getLevel();
         appender.start();
         root.addAppender(appender);
+        Configurator.setRootLevel(Level.WARN);
         try (TestRegistry registry = new TestRegistry();
                 Warehouse warehouse = Warehouse.create(directory)) {
             PublishedTopic items = topic("protobuf", keyColumns);
@@ -219,6 +223,7 @@ class UpsertKeysTest {
             }
             assertThat(values(items.table(warehouse))).hasSize(1 + warnings).contains("3");
         } finally {
+            Configurator.setRootLevel(level);
             root.removeAppender(appender);
         }
         assertThat(log.toString().lines().filter(line -> line.contains("The key of upsert table")))
