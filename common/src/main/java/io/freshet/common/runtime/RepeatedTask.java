@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.common.runtime;
 
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +32,16 @@ final class RepeatedTask implements Scheduler.Cancellable {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("A periodic task failed; it will run again in {} ms", periodMs, e);
+            // An owner that closes cancels this task and stops its pool, without waiting for a run that has begun.
+            if (!(e instanceof RejectedExecutionException && isCancelled())) {
+                LOG.error("A periodic task failed; it will run again in {} ms", periodMs, e);
+            }
         }
         scheduleNext();
+    }
+
+    private synchronized boolean isCancelled() {
+        return cancelled;
     }
 
     private synchronized void scheduleNext() {

@@ -81,16 +81,14 @@ public final class Threads {
         private final AtomicReference<Error> firstError = new AtomicReference<>();
 
         private SchedulerThread(String name) {
-            executor = new ScheduledThreadPoolExecutor(1, factory(name));
+            // The queue is unbounded, so only a closed scheduler discards a task.
+            executor = new ScheduledThreadPoolExecutor(1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
             executor.setRemoveOnCancelPolicy(true);
             executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         }
 
         @Override
         public Cancellable schedule(long delayMs, Runnable task) {
-            if (executor.isShutdown()) {
-                return () -> {};
-            }
             var pending = executor.schedule(() -> runLogged(task), delayMs, TimeUnit.MILLISECONDS);
             return () -> pending.cancel(false);
         }

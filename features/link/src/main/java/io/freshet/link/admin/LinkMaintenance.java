@@ -41,7 +41,7 @@ final class LinkMaintenance implements AutoCloseable {
         boolean hasWork = hadLinks
                 || !context.store().current().isEmpty()
                 || context.sources().isInUse();
-        if (hasWork && !thread.isShutdown() && isRunning.compareAndSet(false, true)) {
+        if (hasWork && isRunning.compareAndSet(false, true)) {
             thread.execute(this::run);
         }
     }
