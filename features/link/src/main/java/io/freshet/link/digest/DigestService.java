@@ -96,7 +96,7 @@ public final class DigestService implements LinkPart {
                 .topics()
                 .partitions()
                 .log(id(progress))
-                .orElseThrow(() -> new FreshetException(ErrorKind.UNAVAILABLE, "The leader is changing; retry"));
+                .orElseThrow(() -> new FreshetException(ErrorKind.UNAVAILABLE, LeaderComparison.LEADER_CHANGE));
         boolean isCompacted = log.config().compact;
         // The source may have compacted under an earlier policy. Here, only records in objects can be compacted.
         return new LeaderComparison(

@@ -9,11 +9,13 @@ import io.freshet.link.digest.SourceBroker.Fetched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The comparison of one partition during one step, on its leader. Not thread-safe. */
 final class LeaderComparison {
     static final int READ_BYTES = 256 << 10;
+    static final String LEADER_CHANGE = "The leader is changing; retry";
     private static final long SAMPLE_RECORDS = 100;
 
     private final PartitionLog log;
@@ -81,6 +83,10 @@ final class LeaderComparison {
             } catch (RuntimeException e) {
                 if (offset < log.logStartOffset()) {
                     return false;
+                }
+                if (e.getCause() instanceof NotLeaderOrFollowerException) {
+                    fail(-1, "Not compared: " + LEADER_CHANGE);
+                    return true;
                 }
                 throw e;
             }

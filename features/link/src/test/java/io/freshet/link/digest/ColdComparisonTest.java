@@ -12,12 +12,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.junit.jupiter.api.Test;
 
 class ColdComparisonTest {
     @Test
     void thePartitionsOfAStepAreReadConcurrently() {
-        ColdPartitions partitions = new ColdPartitions(4);
+        assertThat(compare(new ColdPartitions(4))).hasSize(4).allMatch(result -> result.records() == 1);
+    }
+
+    @Test
+    void aPartitionThatMovesAsksForARetry() {
+        ColdPartitions partitions = new ColdPartitions(1);
+        partitions.failReads(new NotLeaderOrFollowerException("orders-0 is closed"));
+
+        assertThat(compare(partitions))
+                .containsExactly(new Comparison("orders", 0, 0, -1, "Not compared: The leader is changing; retry"));
+    }
+
+    private static List<Comparison> compare(ColdPartitions partitions) {
         Map<TopicPartition, LeaderComparison> comparisons = new HashMap<>();
         for (PartitionLog log : partitions.logs) {
             Progress start = new Progress(new Comparison("orders", log.id().partition(), 0, -1, ""), false, List.of());
@@ -30,7 +43,8 @@ class ColdComparisonTest {
         DigestService.compare(
                 partitions, comparisons, Scope.SAMPLE, clock, clock.nanoTime() + TimeUnit.MINUTES.toNanos(1));
 
-        assertThat(comparisons.values())
-                .allMatch(comparison -> comparison.progress().result().records() == 1);
+        return comparisons.values().stream()
+                .map(comparison -> comparison.progress().result())
+                .toList();
     }
 }

@@ -45,6 +45,10 @@ public final class ColdPartitions implements SourceBroker {
         }
     }
 
+    void failReads(RuntimeException error) {
+        allBegun.completeExceptionally(error);
+    }
+
     @Override
     public Map<TopicPartition, Offset> offsets(Collection<TopicPartition> partitions, Position position) {
         Offset offset = new Offset(Errors.NONE, position == Position.START ? 0 : 1);
