@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Expects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow.Link
 @LongRun
+// A seed deletes its topics at the end, while the links of other seeds list the offsets of its share group.
+@Expects("Partition end offset fetch failed for topicPartition s\\d+-")
 class RandomMigrationST {
     private static final long FIRST_SEED = Long.getLong("freshet.link.seed", 1);
     private static final int SEEDS = Integer.getInteger("freshet.link.seeds", 4);
