@@ -71,7 +71,9 @@ public final class ClusterHealth implements AutoCloseable {
                 .register(context.services().meters());
         int id = context.config().nodeId();
         events.add(new Event(context.services().clock().wallMs(), id, "good", "Broker " + id + " started", null, ""));
-        context.metadata().addListener(new MetadataEvents(events, context.metadata()));
+        var metadata = context.metadata();
+        metadata.addListener(new MetadataEvents(
+                id, events::add, topic -> metadata.undo().originalName(topic).isPresent()));
         context.endpoints()
                 .peerRequests()
                 .add(

@@ -5,6 +5,8 @@ import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -16,24 +18,34 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives events from the changes of the metadata. Metadata thread. */
 final class MetadataEvents implements MetadataNode.ImageListener {
-    private final EventLog log;
-    private final MetadataNode metadata;
+    /**
+     * The last brokers of a cluster that stops have no quorum to record their shutdown, so their sessions expire after its next start.
+     * For this long, a broker therefore leaves the lost sessions of others to those that have been running longer.
+     */
+    private static final long STARTUP_MS = 15_000;
+
+    private final int nodeId;
+    private final Consumer<Event> log;
+    private final Predicate<Uuid> isUndeleted;
     private boolean isFirst = true;
+    private long firstAtMs;
     private long atMs;
 
-    MetadataEvents(EventLog log, MetadataNode metadata) {
+    MetadataEvents(int nodeId, Consumer<Event> log, Predicate<Uuid> isUndeleted) {
+        this.nodeId = nodeId;
         this.log = log;
-        this.metadata = metadata;
+        this.isUndeleted = isUndeleted;
     }
 
     /** The first change is the whole image. */
     @Override
     public void onChange(MetadataDelta delta, MetadataImage image) {
+        atMs = image.provenance().lastContainedLogTimeMs();
         if (isFirst) {
             isFirst = false;
+            firstAtMs = atMs;
             return;
         }
-        atMs = image.provenance().lastContainedLogTimeMs();
         if (delta.clusterDelta() != null) {
             delta.clusterDelta()
                     .changedBrokers()
@@ -68,7 +80,7 @@ final class MetadataEvents implements MetadataNode.ImageListener {
         } else if (!before.fenced() && (now.fenced() || now.epoch() != before.epoch())) {
             if (before.inControlledShutdown() || now.inControlledShutdown()) {
                 addEnd(before, Problem.NOTE, "stopped", "");
-            } else {
+            } else if (id == nodeId || atMs - firstAtMs >= STARTUP_MS) {
                 addEnd(before, Problem.BAD, "lost its session", EventLog.lostSession(id));
             }
         } else if (!before.inControlledShutdown() && now.inControlledShutdown()) {
@@ -81,10 +93,9 @@ final class MetadataEvents implements MetadataNode.ImageListener {
         Map<String, Integer> moves = new TreeMap<>();
         for (TopicDelta topic : topics) {
             if (topic.image().partitions().isEmpty()) {
-                boolean isUndeleted = metadata.undo().originalName(topic.id()).isPresent();
                 addTopic(
                         topic.name(),
-                        isUndeleted
+                        isUndeleted.test(topic.id())
                                 ? "was undeleted"
                                 : "was created with "
                                         + partitions(topic.partitionChanges().size()));
@@ -105,7 +116,7 @@ final class MetadataEvents implements MetadataNode.ImageListener {
         }
         // The empty topic name makes these frequent events count against the limit of those about topics.
         moves.forEach((way, count) ->
-                log.add(new Event(atMs, -1, Problem.NOTE, partitions(count) + " moved " + way, "", "")));
+                log.accept(new Event(atMs, -1, Problem.NOTE, partitions(count) + " moved " + way, "", "")));
     }
 
     private static String partitions(int count) {
@@ -113,14 +124,14 @@ final class MetadataEvents implements MetadataNode.ImageListener {
     }
 
     private void addTopic(String topic, String what) {
-        log.add(new Event(atMs, -1, Problem.NOTE, "Topic " + topic + " " + what, topic, ""));
+        log.accept(new Event(atMs, -1, Problem.NOTE, "Topic " + topic + " " + what, topic, ""));
     }
 
     private void addBroker(int id, String what) {
-        log.add(new Event(atMs, id, Problem.NOTE, "Broker " + id + " " + what, null, ""));
+        log.accept(new Event(atMs, id, Problem.NOTE, "Broker " + id + " " + what, null, ""));
     }
 
     private void addEnd(BrokerRegistration ended, String level, String what, String key) {
-        log.add(new Event(atMs, ended.id(), level, "Broker " + ended.id() + " " + what, null, key, ended.epoch()));
+        log.accept(new Event(atMs, ended.id(), level, "Broker " + ended.id() + " " + what, null, key, ended.epoch()));
     }
 }
