@@ -28,7 +28,8 @@ final class Commands {
     /** It lists no ACLs, because those that were removed to fence the source are no longer known. */
     private static final String NARROWED_ACLS =
             "Prefixed and wildcard topic ACLs were copied only for the linked topics."
-                    + " If clients rely on them to create or use other topics, such as a new changelog of Kafka Streams, add them here with kafka-acls.sh.";
+                    + " If clients rely on them to create or use other topics, such as a new changelog of Kafka Streams, add them here with kafka-acls.sh,"
+                    + " including those that you removed to fence the source.";
 
     private final PhaseChanges changes;
     private final Clusters clusters;
@@ -197,7 +198,8 @@ final class Commands {
                     .await("comparing the ACLs", clusters.uncopiedAcls(link, names(topics)));
             return MessageSummaries.firstOf(AclCommands.of("--remove", acls).stream()
                     .map(command ->
-                            "The link now copies a permission that only the source had. To revoke it, remove it at the source, and then run here: "
+                            "The link now copies a permission that only the source had. To revoke it, remove its ACL at the source."
+                                    + " That can be a prefixed or wildcard ACL, which kafka-acls.sh --list shows with --resource-pattern-type match. Then run here: "
                                     + command)
                     .toList());
         } catch (FreshetException e) {
