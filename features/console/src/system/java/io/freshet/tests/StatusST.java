@@ -194,6 +194,8 @@ class StatusST {
             createOn(admin, 2, 30, Map.of());
             server.appears("balance");
             admin.deleteTopics(List.of("orders")).all().get(60, SECONDS);
+            // Brokers that have just started report no lost session.
+            clocks.set(0, Duration.ofMinutes(1));
             for (int losses = 1; losses <= 3; losses++) {
                 server.clears();
                 whilePaused(3, () -> server.appears("broker_down", "voter"));
@@ -206,7 +208,7 @@ class StatusST {
                     .as("the text around three events")
                     .hasSize(4);
             server.hasOnly("sessions");
-            clocks.set(0, Duration.ofMinutes(16));
+            clocks.set(0, Duration.ofMinutes(17));
             server.clears();
 
             WatchedServer survivor = new WatchedServer(

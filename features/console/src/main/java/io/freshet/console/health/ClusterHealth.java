@@ -73,7 +73,7 @@ public final class ClusterHealth implements AutoCloseable {
         events.add(new Event(context.services().clock().wallMs(), id, "good", "Broker " + id + " started", null, ""));
         var metadata = context.metadata();
         metadata.addListener(new MetadataEvents(
-                id, events::add, topic -> metadata.undo().originalName(topic).isPresent()));
+                events::add, topic -> metadata.undo().originalName(topic).isPresent()));
         context.endpoints()
                 .peerRequests()
                 .add(

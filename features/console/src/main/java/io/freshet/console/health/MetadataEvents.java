@@ -20,19 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class MetadataEvents implements MetadataNode.ImageListener {
     /**
      * The last brokers of a cluster that stops have no quorum to record their shutdown, so their sessions expire after its next start.
-     * For this long, a broker therefore leaves the lost sessions of others to those that have been running longer.
+     * For this long, a broker therefore leaves lost sessions to those that have been running longer.
      */
     private static final long STARTUP_MS = 15_000;
 
-    private final int nodeId;
     private final Consumer<Event> log;
     private final Predicate<Uuid> isUndeleted;
     private boolean isFirst = true;
     private long firstAtMs;
     private long atMs;
 
-    MetadataEvents(int nodeId, Consumer<Event> log, Predicate<Uuid> isUndeleted) {
-        this.nodeId = nodeId;
+    MetadataEvents(Consumer<Event> log, Predicate<Uuid> isUndeleted) {
         this.log = log;
         this.isUndeleted = isUndeleted;
     }
@@ -80,7 +78,7 @@ final class MetadataEvents implements MetadataNode.ImageListener {
         } else if (!before.fenced() && (now.fenced() || now.epoch() != before.epoch())) {
             if (before.inControlledShutdown() || now.inControlledShutdown()) {
                 addEnd(before, Problem.NOTE, "stopped", "");
-            } else if (id == nodeId || atMs - firstAtMs >= STARTUP_MS) {
+            } else if (atMs - firstAtMs >= STARTUP_MS) {
                 addEnd(before, Problem.BAD, "lost its session", EventLog.lostSession(id));
             }
         } else if (!before.inControlledShutdown() && now.inControlledShutdown()) {

@@ -18,18 +18,18 @@ class MetadataEventsTest {
     private static final long START_MS = 1_000_000;
 
     private final List<Event> events = new ArrayList<>();
-    private final MetadataEvents listener = new MetadataEvents(1, events::add, topic -> false);
+    private final MetadataEvents listener = new MetadataEvents(events::add, topic -> false);
     private MetadataImage image = MetadataImage.EMPTY;
 
     @ParameterizedTest
-    @CsvSource({"2, 2500, 0", "2, 14999, 0", "2, 15000, 1", "1, 2500, 1"})
-    void aBrokerThatHasJustStartedReportsOnlyItsOwnLostSession(int fenced, long afterMs, int reported) {
+    @CsvSource({"2500, 0", "14999, 0", "15000, 1"})
+    void aBrokerThatHasJustStartedReportsNoLostSession(long afterMs, int reported) {
         apply(
                 START_MS,
-                new RegisterBrokerRecord().setBrokerId(fenced).setBrokerEpoch(7).setFenced(false));
-        apply(START_MS + afterMs, new FenceBrokerRecord().setId(fenced).setEpoch(7));
+                new RegisterBrokerRecord().setBrokerId(2).setBrokerEpoch(7).setFenced(false));
+        apply(START_MS + afterMs, new FenceBrokerRecord().setId(2).setEpoch(7));
 
-        assertThat(events).hasSize(reported).allMatch(event -> event.key().equals(EventLog.lostSession(fenced)));
+        assertThat(events).hasSize(reported).allMatch(event -> event.key().equals(EventLog.lostSession(2)));
     }
 
     private void apply(long atMs, ApiMessage record) {
