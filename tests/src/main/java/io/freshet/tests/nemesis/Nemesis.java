@@ -114,6 +114,8 @@ public final class Nemesis {
         if (chosen.size() == 1 && chosen.get(0).isTolerated()) {
             awaitHealed(System.nanoTime());
         }
+        // A node that starts while the store denies access exits, and ending another fault can take seconds.
+        store.heal();
         for (Disruption disruption : chosen) {
             disruption.end();
         }
