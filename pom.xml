@@ -518,6 +518,26 @@
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <jdk.range>[17,18)</jdk.range>
       </properties>
+      <build>
+        <plugins>
+          <!-- The static checks run in the compiler, which would skip the classes of an earlier -Dquick build. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                    <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The format check, Error Prone and NullAway depend on the compiler's internals, so they run only on JDK 17. -Dquick skips them. -->
     <profile>

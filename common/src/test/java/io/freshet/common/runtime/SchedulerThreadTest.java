@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.WriterAppender;
@@ -48,10 +47,10 @@ class SchedulerThreadTest {
             return () -> {};
         };
         ExecutorService pool = Threads.pool("stopping", 1, 1);
-        AtomicReference<Scheduler.Cancellable> timer = new AtomicReference<>(() -> {});
-        timer.set(scheduler.scheduleRepeatedly(1, () -> {
+        CompletableFuture<Scheduler.Cancellable> timer = new CompletableFuture<>();
+        timer.complete(scheduler.scheduleRepeatedly(1, () -> {
             if (isCancelled) {
-                timer.get().cancel();
+                timer.join().cancel();
             }
             pool.shutdown();
             pool.execute(() -> {});
