@@ -205,7 +205,7 @@ class LinkAccessST {
 
         link.succeed("switch", switching);
         link.succeed("finish", "--topics", topic);
-        assertThat(link.transcript()).contains("Warning: Prefixed and wildcard topic ACLs");
+        assertThat(link.transcript()).contains("Warning: Prefixed and wildcard topic ACLs", "topic DENY ACLs");
     }
 
     @Test

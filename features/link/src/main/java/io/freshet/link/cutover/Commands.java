@@ -29,7 +29,9 @@ final class Commands {
     private static final String NARROWED_ACLS =
             "Prefixed and wildcard topic ACLs were copied only for the linked topics."
                     + " If clients rely on them to create or use other topics, such as a new changelog of Kafka Streams, add them here with kafka-acls.sh,"
-                    + " including those that you removed to fence the source.";
+                    + " including those that you removed to fence the source."
+                    + " First add all of the source's topic DENY ACLs, literal ones too, except those that fence it."
+                    + " Without them, a prefixed or wildcard ALLOW exposes the topics that they protect.";
 
     private final PhaseChanges changes;
     private final Clusters clusters;
