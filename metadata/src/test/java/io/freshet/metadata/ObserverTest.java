@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.FetchSnapshotRequestData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.Snapshots;
@@ -161,6 +162,23 @@ class ObserverTest {
         assertThat(replaced).doesNotExist();
     }
 
+    @Test
+    void theErrorsOfASnapshotRequestCanBeSent() throws Exception {
+        change(40);
+        truncateVotersLog();
+        OffsetAndEpoch id = Snapshots.parse(StoredSnapshots.latest(directory.resolve("voter")))
+                .orElseThrow()
+                .snapshotId();
+
+        assertThat(fetchByte(new OffsetAndEpoch(id.offset() - 1, id.epoch()), 0))
+                .isEqualTo(Errors.SNAPSHOT_NOT_FOUND);
+        assertThat(fetchByte(new OffsetAndEpoch(id.offset(), id.epoch() - 1), 0))
+                .isEqualTo(Errors.FENCED_LEADER_EPOCH);
+        assertThat(fetchByte(new OffsetAndEpoch(id.offset(), id.epoch() + 1), 0))
+                .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
+        assertThat(fetchByte(id, -1)).isEqualTo(Errors.POSITION_OUT_OF_RANGE);
+    }
+
     private Errors fetchByte(OffsetAndEpoch id, long position) {
         FetchSnapshotRequestData request =
                 new FetchSnapshotRequestData().setReplicaId(OBSERVER_ID).setMaxBytes(1);
@@ -175,6 +193,8 @@ class ObserverTest {
                                 .setPosition(position))));
         var response = (FetchSnapshotResponseData)
                 TestNode.get(voter.node.handlePeerRequest(request, ApiKeys.FETCH_SNAPSHOT.latestVersion()));
+        assertThat(response.size(new ObjectSerializationCache(), ApiKeys.FETCH_SNAPSHOT.latestVersion()))
+                .isPositive();
         return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 

@@ -41,8 +41,12 @@ final class SnapshotResponses {
         FetchSnapshotRequestData fromStart = request.duplicate();
         fromStart.topics().forEach(topic -> topic.partitions().forEach(partition -> partition.setPosition(0)));
         return client.apply(fromStart).thenApply(response -> {
-            FetchSnapshotResponse.forTopicPartition(
-                            (FetchSnapshotResponseData) response, Topic.CLUSTER_METADATA_TOPIC_PARTITION)
+            FetchSnapshotResponseData data = (FetchSnapshotResponseData) response;
+            // With an error, Kafka's client leaves the records null, which cannot be serialized.
+            data.topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(partition -> partition.setUnalignedRecords(MemoryRecords.EMPTY)));
+            FetchSnapshotResponse.forTopicPartition(data, Topic.CLUSTER_METADATA_TOPIC_PARTITION)
                     .filter(partition -> partition.errorCode() == Errors.NONE.code())
                     .ifPresent(partition -> fill(request, partition));
             return response;
@@ -86,7 +90,6 @@ final class SnapshotResponses {
     private static void fail(FetchSnapshotResponseData.PartitionSnapshot response, Errors error) {
         response.setErrorCode(error.code())
                 .setSnapshotId(new FetchSnapshotResponseData.SnapshotId())
-                .setSize(0)
-                .setUnalignedRecords(MemoryRecords.EMPTY);
+                .setSize(0);
     }
 }
