@@ -11,6 +11,7 @@ import io.freshet.tests.Slow;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
 import io.freshet.tests.checker.HistoryWriter;
+import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.KafkaProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.link.MigrationFaults.Victim;
@@ -76,6 +77,7 @@ class MigrationST {
     /** With the S3 WAL, so that partitions fail over. */
     @Test
     @LongRun
+    @Expects("cannot connect to broker") // A node that is killed in consecutive steps can miss two probes in a row.
     void withANodeKilledInEachStep() throws Exception {
         hasFaults = true;
         migrate(Map.of("wal.lanes", "s3", "wal.lane", "s3"));
