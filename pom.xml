@@ -51,7 +51,7 @@
 
   <properties>
     <!-- The version of Freshet. tests/deploy/chart.sh checks that the Helm chart's Chart.yaml has the same. -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0-SNAPSHOT</revision>
 
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
