@@ -2,8 +2,8 @@
 # Prints the directory of the previous release's distribution, from which the upgrade tests start. The first call builds it from the
 # Git history.
 set -euo pipefail
-commit=aba9161e
-name=freshet-0.4.0
+commit=a0e76af5
+name=freshet-0.5.0
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 tree=$root/tests/target/released/$commit
