@@ -13,13 +13,17 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /**
  * The WAL of brokers that configure none. It is recorded when a cluster of several nodes is created, so that no upgrade changes it. The
  * record is the configuration of a resource that the admin APIs cannot address.
+ *
+ * @param yieldsToOtherKeys whether keys such as {@code wal.path} select the block WAL instead. They do in the clusters of release 0.5.0,
+ *     which did not record {@code wal.lanes}
  */
-public final class DefaultWal {
+public record DefaultWal(String lane, boolean yieldsToOtherKeys) {
     /** The key of a {@link Layout} in the controller's static configuration. */
     public static final String LAYOUT = "cluster.layout";
 
     private static final ConfigResource RESOURCE = new ConfigResource(ConfigResource.Type.BROKER, "initial");
-    private static final String KEY = "wal.lane";
+    private static final String LANE = "wal.lane";
+    private static final String LANES = "wal.lanes";
 
     /**
      * What a controller's configuration shows of its cluster.
@@ -28,23 +32,31 @@ public final class DefaultWal {
      */
     public record Layout(int controllers, boolean isBroker) {}
 
-    private DefaultWal() {}
-
     static List<ApiMessageAndVersion> bootstrap(Map<String, ?> staticConfig, int initialVoters) {
         if (!(staticConfig.get(LAYOUT) instanceof Layout layout)) {
             return List.of();
         }
         int voters = Math.max(initialVoters, layout.controllers);
-        ConfigRecord lane = new ConfigRecord()
-                .setResourceType(RESOURCE.type().id())
-                .setResourceName(RESOURCE.name())
-                .setName(KEY)
-                .setValue(voters >= WalPlacement.EXPRESS_STORES ? WalLanes.EXPRESS : WalLanes.S3);
-        return voters == 1 && layout.isBroker ? List.of() : List.of(new ApiMessageAndVersion(lane, (short) 0));
+        if (voters == 1 && layout.isBroker) {
+            return List.of();
+        }
+        return voters >= WalPlacement.EXPRESS_STORES
+                ? List.of(record(LANE, WalLanes.EXPRESS), record(LANES, WalLanes.EXPRESS + "," + WalLanes.S3))
+                : List.of(record(LANE, WalLanes.S3), record(LANES, WalLanes.S3));
     }
 
-    /** The recorded lane; empty in a cluster that began as a single node, or with an earlier release. */
-    public static Optional<String> of(ConfigurationsImage image) {
-        return Optional.ofNullable(image.configMapForResource(RESOURCE).get(KEY));
+    private static ApiMessageAndVersion record(String key, String value) {
+        ConfigRecord record = new ConfigRecord()
+                .setResourceType(RESOURCE.type().id())
+                .setResourceName(RESOURCE.name())
+                .setName(key)
+                .setValue(value);
+        return new ApiMessageAndVersion(record, (short) 0);
+    }
+
+    /** Empty in a cluster that began as a single node, or before release 0.5.0. */
+    public static Optional<DefaultWal> of(ConfigurationsImage image) {
+        Map<String, String> recorded = image.configMapForResource(RESOURCE);
+        return Optional.ofNullable(recorded.get(LANE)).map(lane -> new DefaultWal(lane, !recorded.containsKey(LANES)));
     }
 }

@@ -109,6 +109,7 @@ final class BrokerWiring {
     /** Includes the default WAL of the cluster once the metadata is loaded. */
     private ServerConfig config;
 
+    private Optional<BrokerStatus.WalNotice> walNotice = Optional.empty();
     private final NodeRuntime runtime;
     private final WalDevices walDevices;
     private final Readiness readiness;
@@ -238,6 +239,7 @@ final class BrokerWiring {
                         network::clients,
                         quorum.wiring::describeQuorum,
                         failover::text,
+                        walNotice,
                         replicaWarning::all,
                         kafka.outcomes()::failing,
                         quorum.wiring.disks(),
@@ -297,8 +299,10 @@ final class BrokerWiring {
         readiness.phase("opening the metadata directory");
         QuorumNode node = wiring.start(mirror, readiness, opened);
         StoreMark mark = admission.admit(node);
-        config = WalSelection.resolve(
+        WalSelection selection = WalSelection.resolve(
                 config, DefaultWal.of(node.image().configs()), node.voterIds().size());
+        config = selection.config();
+        walNotice = selection.notice();
         wiring.brokerConfigs().useClusterDefaults(config.kafka());
         long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);

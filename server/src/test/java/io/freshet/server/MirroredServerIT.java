@@ -8,6 +8,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -74,8 +75,9 @@ class MirroredServerIT {
 
     /** No metadata changes, so the heartbeats must detect the takeover. */
     @Test
-    @Expects({"Another process has taken over the metadata", Expects.LOST_SESSION})
+    @Expects("Another process has taken over the metadata")
     void endsWhenAnotherProcessTakesTheClusterOver() throws Exception {
+        FaultErrors.LOST_SESSION.allow();
         try (BrokerServer old = BrokerServer.startOrFormat(config("first", "sync"));
                 BrokerServer owner = BrokerServer.start(config("second", "sync"))) {
             FreshetException reason = old.failure().get(30, TimeUnit.SECONDS);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.metadata.DefaultWal;
 import io.freshet.server.wal.LaneNames;
 import io.freshet.server.wal.WalSelection;
 import java.util.HashMap;
@@ -30,21 +31,64 @@ class WalSelectionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            express | 3 | num.partitions=1                                                  | express,s3
-            express | 2 | num.partitions=1                                                  | express,s3
-            express | 1 | num.partitions=1                                                  | s3
-            s3      | 3 | num.partitions=1                                                  | s3
-                    | 3 | num.partitions=1                                                  | block,s3
-            express | 3 | wal.lane=s3                                                       | s3,block
-            express | 3 | wal.path=/wal                                                     | block,s3
-            express | 3 | wal.takeover.path=/wals/{broker}                                  | block,s3
-            express | 3 | listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT | s3
-            express | 3 | listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL       | express,s3
+            express | 3 | num.partitions=1                                                  | express,s3       |
+            express | 2 | num.partitions=1                                                  | express,s3       |
+            express | 1 | num.partitions=1                                                  | s3               | the quorum had one voter
+            s3      | 3 | num.partitions=1                                                  | s3               |
+                    | 3 | num.partitions=1                                                  | block,s3         |
+                    | 3 | wal.path=/wal                                                     | block,s3         |
+                    | 3 | wal.lane=express                                                  | express,s3       |
+                    | 3 | wal.lanes=s3                                                      | s3               |
+            express | 3 | wal.lane=s3                                                       | s3,block         |
+            express | 3 | wal.lane=block wal.path=/wal                                      | block,s3         |
+            express | 3 | wal.lanes=block                                                   | block            |
+            express | 3 | wal.lanes=block,s3,express                                        | express,block,s3 |
+            express | 3 | wal.lanes=block,s3                                                | s3,block         | its wal.lanes omits express
+            express | 3 | wal.path=/wal                                                     | express,s3       | it ignores wal.path
+            express | 3 | wal.takeover.path=/wals/{broker}                                  | express,s3       | it ignores wal.takeover.path
+            express | 3 | wal.express.uris=s3://a,s3://b,s3://c                             | express,s3       |
+            s3      | 2 | wal.express.uris=s3://a,s3://b,s3://c                             | s3               | it ignores wal.express.uris
+            express | 3 | listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT | s3               | the controller listener
+            express | 3 | listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL       | express,s3       |
+            express | 3 | listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT wal.lanes=block,s3,express | s3,block,express | the controller listener
             """)
-    void selectsTheLanes(@Nullable String recorded, int voters, String setting, String lanes) {
-        ServerConfig resolved = WalSelection.resolve(config(setting), Optional.ofNullable(recorded), voters);
+    void selectsTheLanes(@Nullable String recorded, int voters, String setting, String lanes, @Nullable String cause) {
+        Optional<DefaultWal> ofCluster = Optional.ofNullable(recorded).map(lane -> new DefaultWal(lane, false));
 
-        assertThat(String.join(",", LaneNames.of(resolved.wal()))).isEqualTo(lanes);
+        assertSelected(WalSelection.resolve(config(setting), ofCluster, voters), lanes, cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            num.partitions=1                      | express,s3       |
+            wal.lane=block wal.path=/wal          | block,s3         |
+            wal.path=/wal                         | block,s3         | it sets wal.path
+            wal.takeover.path=/wals/{broker}      | block,s3         | it sets wal.takeover.path
+            wal.express.uris=s3://a,s3://b,s3://c | block,s3         | it sets wal.express.uris
+            wal.lanes=express,block,s3            | block,express,s3 | it sets wal.lanes
+            """)
+    void aClusterOfThePreviousReleaseKeepsItsWal(String setting, String lanes, @Nullable String cause) {
+        assertSelected(
+                WalSelection.resolve(config(setting), Optional.of(new DefaultWal("express", true)), 3), lanes, cause);
+    }
+
+    private static void assertSelected(WalSelection selection, String lanes, @Nullable String cause) {
+        assertThat(String.join(",", LaneNames.of(selection.config().wal()))).isEqualTo(lanes);
+        if (cause == null) {
+            assertThat(selection.notice()).isEmpty();
+        } else {
+            assertThat(selection.notice().orElseThrow().what()).contains(cause);
+        }
+    }
+
+    @Test
+    void theTailCacheNeedsRoomForABlockWalOnlyIfOneIsSelected() {
+        ServerConfig small = config("controller.quorum.bootstrap.servers=a:1,b:1,c:1 cache.tail.bytes=134217728");
+
+        assertSelected(
+                WalSelection.resolve(small, Optional.of(new DefaultWal("express", false)), 3), "express,s3", null);
+        assertThatThrownBy(() -> WalSelection.resolve(small, Optional.empty(), 3))
+                .hasMessageContaining("is less than wal.capacity.bytes");
     }
 
     @Test

@@ -43,7 +43,11 @@ final class TopicLanes {
     static List<String> of(AbstractConfig values, ConfigurationsImage image) {
         return Stream.concat(
                         values.getList(WalKeys.WAL_LANES).stream(),
-                        DefaultWal.of(image).filter(lane -> !WalKeys.selectsWal(values.originals())).stream())
+                        DefaultWal.of(image)
+                                .filter(recorded -> WalKeys.overriding(recorded, values.originals())
+                                        .isEmpty())
+                                .map(DefaultWal::lane)
+                                .stream())
                 .distinct()
                 .toList();
     }

@@ -74,7 +74,7 @@ public final class ServerConfig {
         List<String> all = new ArrayList<>(keys.notes());
         this.values = Map.copyOf(values);
         FormerKeys.requireQuorum(values);
-        Map<String, String> parsed = GuardPlugins.withoutMissing(values);
+        Map<String, String> parsed = WalKeys.completed(GuardPlugins.withoutMissing(values));
         ValueCheck.check(parsed, KafkaSettings.DEFINITION.configKeys());
         try {
             this.kafka = new KafkaSettings(parsed);
@@ -96,7 +96,13 @@ public final class ServerConfig {
                         kafka.controllerListenerNames(),
                         quorum.isBroker())
                 .check(advertises() ? endpoints(ADVERTISED) : List.of()));
-        this.wal = WalSettings.of(kafka, storageUri());
+        boolean hasPeers = quorum.bootstrapServers().size() > 1 || !quorum.isBroker() || !quorum.isController();
+        this.wal = WalSettings.of(
+                kafka,
+                storageUri(),
+                hasPeers
+                        && WalKeys.set(values, WalKeys.WAL_LANE, WalKeys.WAL_LANES)
+                                .isEmpty());
         List.of(WalKeys.S3, WalKeys.EXPRESS).forEach(lane -> wal.pacing(kafka, lane));
         checkTakeover();
         this.httpListener = httpAddress(FreshetKeys.HTTP_LISTENER);
@@ -355,11 +361,11 @@ public final class ServerConfig {
                 .resolve("replica-" + nodeId());
     }
 
-    /** The same node with another default WAL, and the S3 WAL beside it. */
+    /** The same node with another default WAL. Unless the lanes are configured, the S3 WAL runs beside it. */
     public ServerConfig withDefaultLane(String lane) {
         Map<String, String> all = new HashMap<>(values);
         all.put(WalKeys.WAL_LANE, lane);
-        all.put(WalKeys.WAL_LANES, lane.equals(WalKeys.S3) ? lane : lane + "," + WalKeys.S3);
+        all.putIfAbsent(WalKeys.WAL_LANES, lane.equals(WalKeys.S3) ? lane : lane + "," + WalKeys.S3);
         return new ServerConfig(all, renewable, secondPorts);
     }
 

@@ -12,6 +12,8 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
+import io.freshet.metadata.DefaultWal;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,10 +72,30 @@ public final class WalKeys {
 
     private WalKeys() {}
 
-    /** Whether a configuration overrides the cluster's default WAL. */
-    public static boolean selectsWal(Map<String, ?> configured) {
-        return Stream.of(WAL_LANES, WAL_LANE, FreshetKeys.WAL_PATH, WAL_TAKEOVER_PATH, ExpressKeys.URIS)
-                .anyMatch(key -> !Objects.toString(configured.get(key), "").isBlank());
+    /** Those of {@code keys} that have a value. */
+    public static List<String> set(Map<String, ?> configured, String... keys) {
+        return Stream.of(keys)
+                .filter(key -> !Objects.toString(configured.get(key), "").isBlank())
+                .toList();
+    }
+
+    /** The keys of {@code configured} that keep a broker from running the lanes of its cluster's default. */
+    public static List<String> overriding(DefaultWal recorded, Map<String, ?> configured) {
+        return recorded.yieldsToOtherKeys()
+                ? set(configured, WAL_LANE, WAL_LANES, FreshetKeys.WAL_PATH, WAL_TAKEOVER_PATH, ExpressKeys.URIS)
+                : set(configured, WAL_LANE, WAL_LANES);
+    }
+
+    /** Derives {@code wal.lane} or {@code wal.lanes} from the other one, if its own default would contradict it. */
+    static Map<String, String> completed(Map<String, String> configured) {
+        Map<String, String> all = new HashMap<>(configured);
+        List<String> lanes = List.of(all.getOrDefault(WAL_LANES, BLOCK).strip().split("\\s*,\\s*", -1));
+        if (!lanes.contains(BLOCK) && LANES.contains(lanes.get(0))) {
+            all.putIfAbsent(WAL_LANE, lanes.get(0));
+        } else if (all.getOrDefault(WAL_LANE, "").strip().equals(EXPRESS)) {
+            all.putIfAbsent(WAL_LANES, EXPRESS + "," + S3);
+        }
+        return all;
     }
 
     /** Adds the definitions. */
@@ -87,7 +109,7 @@ public final class WalKeys {
                         HIGH,
                         "The write-ahead logs (WALs) that this broker runs: any of block, s3 and express. A WAL that is not"
                                 + " listed is still opened while it may contain records from an earlier run, but no"
-                                + " topic writes to it. A cluster that was created with several nodes has another default; see wal.lane.")
+                                + " topic writes to it. With wal.lane=express, the default is express,s3. A cluster that was created with several nodes has another default; see wal.lane.")
                 .define(
                         WAL_LANE,
                         STRING,
@@ -96,7 +118,7 @@ public final class WalKeys {
                         HIGH,
                         "The default WAL for topics that do not set the topic configuration wal.lane. In a cluster that was created with three or more voters,"
                                 + " the default is express with wal.lanes=express,s3, and in other clusters of several nodes it is s3. That applies from"
-                                + " release 0.5.0 on, unless wal.lanes, wal.path, wal.takeover.path or wal.express.uris is set.");
+                                + " release 0.5.0 on. If wal.lanes omits the default, another lane of that list is used.");
         definition.define(
                 WAL_TAKEOVER_PATH,
                 STRING,

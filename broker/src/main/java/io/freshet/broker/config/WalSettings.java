@@ -28,8 +28,12 @@ public record WalSettings(
         Set<String> discarded) {
     private static final long MIN_CAPACITY_BYTES = 8L << 20;
 
-    /** Fails with INVALID if the default lane is not run, the stores are unsuitable, or the lanes do not fit into the tail cache. */
-    static WalSettings of(KafkaSettings kafka, String storageUri) {
+    /**
+     * Fails with INVALID if the default lane is not run, the stores are unsuitable, or the lanes do not fit into the tail cache.
+     *
+     * @param isProvisional whether the cluster's default may still replace the lanes, so that a block WAL need not fit yet
+     */
+    static WalSettings of(KafkaSettings kafka, String storageUri, boolean isProvisional) {
         List<String> lanes = List.copyOf(new LinkedHashSet<>(kafka.getList(WalKeys.WAL_LANES)));
         String defaultLane = kafka.getString(WalKeys.WAL_LANE);
         if (!lanes.contains(defaultLane)) {
@@ -43,11 +47,14 @@ public record WalSettings(
         long room = kafka.getLong(FreshetKeys.CACHE_TAIL_BYTES)
                 - kafka.getLong(FreshetKeys.STORAGE_UPLOAD_BYTES)
                 - (lanes.contains(WalKeys.BLOCK) ? blockBytes : 0);
+        Claim s3 = Claim.of(kafka, WalKeys.WAL_S3_CAPACITY_BYTES, lanes.contains(WalKeys.S3));
+        Claim express = Claim.of(kafka, ExpressKeys.CAPACITY_BYTES, lanes.contains(WalKeys.EXPRESS));
+        if (isProvisional && s3.minBytes > room) {
+            room += blockBytes;
+        }
         if (room < 0) {
             throw tooSmall(kafka, List.of(WalKeys.BLOCK));
         }
-        Claim s3 = Claim.of(kafka, WalKeys.WAL_S3_CAPACITY_BYTES, lanes.contains(WalKeys.S3));
-        Claim express = Claim.of(kafka, ExpressKeys.CAPACITY_BYTES, lanes.contains(WalKeys.EXPRESS));
         if (s3.minBytes + express.minBytes > room) {
             throw tooSmall(kafka, lanes);
         }

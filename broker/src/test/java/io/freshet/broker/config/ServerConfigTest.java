@@ -262,7 +262,10 @@ class ServerConfigTest {
         small.put("wal.lane", "s3");
         assertThat(ServerConfig.of(small).wal().runs("block")).isFalse();
 
-        assertRejected("wal.lanes", "s3", "wal.lane=block is not listed in wal.lanes=s3");
+        small.put("wal.lane", "block");
+        assertThatThrownBy(() -> ServerConfig.of(small))
+                .hasMessageContaining("wal.lane=block is not listed in wal.lanes=s3");
+
         assertRejected("wal.lanes", "block,tape", "tape");
         assertRejected("wal.lane", "tape", "tape");
     }

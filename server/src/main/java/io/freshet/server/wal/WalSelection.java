@@ -2,24 +2,31 @@
 package io.freshet.server.wal;
 
 import io.freshet.broker.config.ExpressKeys;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.feature.BrokerStatus.WalNotice;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalPlacement;
+import io.freshet.metadata.DefaultWal;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Combines a broker's WAL settings with the default of its cluster. */
-public final class WalSelection {
+/**
+ * A broker's WAL settings, combined with the default of its cluster.
+ *
+ * @param notice present if the broker falls back to another WAL than that default, or ignores a key
+ */
+public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
     private static final Logger LOG = LoggerFactory.getLogger(WalSelection.class);
-
-    private WalSelection() {}
+    private static final String SECURE_LISTENER = "Secure the controller listener";
 
     /** @throws FreshetException INVALID if the configuration asks for a replicated WAL that the cluster cannot have */
-    public static ServerConfig resolve(ServerConfig config, Optional<String> clusterDefault, int voters) {
+    public static WalSelection resolve(ServerConfig config, Optional<DefaultWal> recorded, int voters) {
         // While a voter is replaced, the quorum has two.
         boolean hasVoters = voters >= WalPlacement.EXPRESS_QUORUM;
         if (config.wal().isReplicated() && !hasVoters) {
@@ -29,21 +36,82 @@ public final class WalSelection {
                             + " is empty and the quorum has one voter. Set it to three comma-separated URIs, or use wal.lanes=s3 and"
                             + " wal.lane=s3 until you have added two voters.");
         }
-        if (clusterDefault.isEmpty() || WalKeys.selectsWal(config.values())) {
-            exposure(config)
-                    .filter(why -> config.wal().isReplicated())
-                    .ifPresent(why -> LOG.warn("The replicated WAL exposes records, because {}", why));
-            return config;
+        exposure(config)
+                .filter(why -> config.wal().isReplicated())
+                .ifPresent(why -> LOG.warn("The replicated WAL exposes records, because {}. {}", why, SECURE_LISTENER));
+        if (config.values().containsKey(WalKeys.WAL_LANE)) {
+            return new WalSelection(config, Optional.empty());
         }
-        Optional<String> obstacle =
-                hasVoters ? exposure(config) : Optional.of("the quorum has one voter. Add the other voters");
-        if (clusterDefault.get().equals(WalKeys.EXPRESS) && obstacle.isPresent()) {
-            LOG.warn(
-                    "Using the slower S3 WAL instead of the replicated WAL, because {}, and then restart this broker",
-                    obstacle.get());
-            return config.withDefaultLane(WalKeys.S3);
+        WalSelection selection = recorded.isEmpty()
+                ? new WalSelection(config.withDefaultLane(config.wal().defaultLane()), Optional.empty())
+                : withDefault(config, recorded.get(), hasVoters);
+        selection.notice.ifPresent(notice -> LOG.warn("{}. {}", notice.what(), notice.advice()));
+        return selection;
+    }
+
+    private static WalSelection withDefault(ServerConfig config, DefaultWal recorded, boolean hasVoters) {
+        String lane = recorded.lane();
+        List<String> keys = WalKeys.overriding(recorded, config.values());
+        if (!keys.isEmpty()
+                && recorded.yieldsToOtherKeys()
+                && config.wal().defaultLane().equals(WalKeys.BLOCK)) {
+            String why = "it sets " + String.join(" and ", keys) + " in a cluster that release 0.5.0 created";
+            return fallback(config.withDefaultLane(WalKeys.BLOCK), lane, why, "Set wal.lane=" + lane);
         }
-        return config.withDefaultLane(clusterDefault.get());
+        List<String> lanes = config.wal().lanes();
+        if (!keys.isEmpty() && lanes.size() == 1) {
+            return new WalSelection(config, Optional.empty());
+        }
+        if (!keys.isEmpty() && !lanes.contains(lane)) {
+            // Never the block WAL, which is not replicated.
+            String other = lanes.contains(WalKeys.S3) ? WalKeys.S3 : WalKeys.EXPRESS;
+            return fallback(config.withDefaultLane(other), lane, "its wal.lanes omits " + lane, "Add it to that list");
+        }
+        if (lane.equals(WalKeys.EXPRESS) && config.wal().uris().express().isEmpty() && lanes.contains(WalKeys.S3)) {
+            Optional<String> why =
+                    hasVoters ? exposure(config) : Optional.of("the quorum had one voter when the broker started");
+            if (why.isPresent()) {
+                String remedy = hasVoters ? SECURE_LISTENER : "Add the other voters";
+                return fallback(config.withDefaultLane(WalKeys.S3), lane, why.get(), remedy);
+            }
+        }
+        ServerConfig resolved = config.withDefaultLane(lane);
+        return new WalSelection(resolved, keys.isEmpty() ? ignoredKeys(resolved) : Optional.empty());
+    }
+
+    private static WalSelection fallback(ServerConfig config, String recorded, String why, String remedy) {
+        String lane = config.wal().defaultLane();
+        String what = "Broker " + config.nodeId() + " uses the " + name(config, lane) + " instead of the "
+                + name(config, recorded) + ", the cluster's default, because " + why;
+        String advice =
+                remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set wal.lane=" + lane;
+        return new WalSelection(config, Optional.of(new WalNotice(what, advice)));
+    }
+
+    private static Optional<WalNotice> ignoredKeys(ServerConfig config) {
+        List<String> keys = WalKeys.set(config.values(), FreshetKeys.WAL_PATH, WalKeys.WAL_TAKEOVER_PATH);
+        String lane = WalKeys.BLOCK;
+        if (keys.isEmpty() && !config.wal().runs(WalKeys.EXPRESS)) {
+            keys = WalKeys.set(config.values(), ExpressKeys.URIS);
+            lane = WalKeys.EXPRESS;
+        }
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        String what = "Broker " + config.nodeId() + " uses the "
+                + name(config, config.wal().defaultLane()) + ", so it ignores " + String.join(" and ", keys)
+                + ", which only the " + name(config, lane) + " uses";
+        String advice = "Remove " + (keys.size() == 1 ? "the key" : "the keys") + ", or set wal.lane=" + lane
+                + ". See docs/get-started/choosing-a-wal.md#configuration";
+        return Optional.of(new WalNotice(what, advice));
+    }
+
+    private static String name(ServerConfig config, String lane) {
+        return switch (lane) {
+            case WalKeys.BLOCK -> "block WAL";
+            case WalKeys.S3 -> "S3 WAL";
+            default -> config.wal().uris().express().isEmpty() ? "replicated WAL" : "express WAL";
+        };
     }
 
     /** Kafka replicates records on the inter-broker listener, so operators may have secured only that one. */
@@ -51,8 +119,8 @@ public final class WalSelection {
         SecurityProtocol brokers = config.brokerPeers().protocol();
         SecurityProtocol voters = config.controllerPeers().protocol();
         return strength(voters) < strength(brokers)
-                ? Optional.of("the controller listener, which carries its records, uses " + voters
-                        + " although the inter-broker listener uses " + brokers + ". Secure the controller listener")
+                ? Optional.of("the controller listener, which carries replicated records, uses " + voters
+                        + " although the inter-broker listener uses " + brokers)
                 : Optional.empty();
     }
 

@@ -37,6 +37,7 @@ final class BrokerChecks {
     private final Supplier<List<String>> complaints;
     private final Supplier<List<FailingPartition>> failing;
     private final LowDisks disks;
+    private final Optional<BrokerStatus.WalNotice> walNotice;
     private final int id;
     private final MeterChecks meters;
     private final BusiestTopics busiest;
@@ -58,6 +59,7 @@ final class BrokerChecks {
         this.context = context;
         this.complaints = status.problems();
         this.disks = status.disks();
+        this.walNotice = status.walNotice();
         this.failing = status.failingPartitions();
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
@@ -133,6 +135,7 @@ final class BrokerChecks {
                         id,
                         "Broker " + id + ": " + complaint,
                         "Check the broker's log and see docs/operations/troubleshooting.md#what-each-failure-does")));
+        walNotice.ifPresent(notice -> problems.add(Problem.note("wal_selection", id, notice.what(), notice.advice())));
         problems.addAll(requestProblems(id, failing.get()));
         problems.addAll(ClusterChecks.ofNode(id, disks.ofThisNode()));
         Sample last = sample;
