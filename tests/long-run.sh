@@ -65,7 +65,7 @@ run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 # With one JIT compiler and a lower load, the servers fit on two cores. Otherwise, restarts take the time that is meant for faults.
 inject_faults() { KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --rate 200 --seconds $((minutes * 60)) "$@"; }
-run_faults() { inject_faults --brokers 5; }
+run_faults() { inject_faults --lane s3 --brokers 5; }
 run_replicated() { FRESHET_CHECK_HEAP=-Xmx3g inject_faults --lane replicated --brokers 3 --rate 1000; }
 run_express() { inject_faults --lane express --brokers 3 --override wal.express.puts.per.second=10; }
 run_clouds() {

@@ -1,4 +1,4 @@
-# Three brokers on the S3 WAL and an S3 server, for development. There is no authentication. See docs/guides/containers.md.
+# Three brokers and an S3 server, for development. There is no authentication. See docs/guides/containers.md.
 #   Clients on this machine:     localhost:9092,localhost:9093,localhost:9094
 #   Clients in other containers: broker-1:19092,broker-2:19092,broker-3:19092 on the network freshet_default
 #   Console:                     http://localhost:8080
@@ -13,8 +13,6 @@ x-settings: &settings
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   FRESHET_STORAGE_URI: s3://freshet?endpoint=http://s3:8333&region=us-east-1&pathStyle=true
-  FRESHET_WAL_LANES: s3
-  FRESHET_WAL_LANE: s3
   FRESHET_HTTP_LISTENER: ":8080"
   FRESHET_MEMORY_LIMIT: ${FRESHET_MEMORY_LIMIT:-1Gi}
   AWS_ACCESS_KEY_ID: freshet
@@ -23,6 +21,14 @@ x-settings: &settings
 
 x-broker: &broker
   image: ${FRESHET_IMAGE:-localhost/freshet:latest}
+  # A new volume takes the default, the replicated WAL. One from release 0.5.0 or earlier keeps the S3 WAL.
+  command:
+    - sh
+    - -ec
+    - |
+      [ -e meta.properties ] || { mkdir -p wal; touch wal/default; }
+      [ -e wal/default ] || export FRESHET_WAL_LANES="$${FRESHET_WAL_LANES:-s3}" FRESHET_WAL_LANE="$${FRESHET_WAL_LANE:-s3}"
+      exec freshet server --from-env --format-if-empty
   depends_on:
     bucket: {condition: service_completed_successfully}
   read_only: true

@@ -120,6 +120,8 @@ test_compose() {
   expect 'a client in another container reads the first message' hello "$(guide 'Run three brokers with Compose' 2 | tail -n 1)"
 
   host kafka-topics.sh localhost:9092 --create --topic numbers --partitions 6
+  lane() { host kafka-configs.sh localhost:9092 --describe --all --topic numbers | grep -om 1 'wal.lane=[a-z0-9]*' | head -n 1; }
+  expect 'new volumes use the replicated WAL' wal.lane=express "$(lane)"
   produce() { seq "$2" "$3" | sed 's/.*/&\t&/' | host kafka-console-producer.sh "$1" --topic numbers --reader-property parse.key=true; }
   produce localhost:9092 1 100
   guide 'Kill a broker'
@@ -129,11 +131,13 @@ test_compose() {
   guide 'Kill a broker' 2
   pass 'the killed broker is healthy again'
 
+  for id in 1 2 3; do docker compose exec -T "broker-$id" rm wal/default; done
   docker compose stop
   expect 'SIGTERM ends all brokers with 0' '0 0 0' "$(exit_codes freshet-broker-{1,2,3}-1)"
   guide 'Stop the cluster'
   guide 'Run three brokers with Compose'
   expect 'the records survive down and up' "$(seq 200 | xargs)" "$(consume localhost:9092 numbers 200)"
+  expect 'volumes of an earlier release use the S3 WAL' wal.lane=s3 "$(lane)"
   guide 'Stop the cluster' 2
   expect 'no volume is left' '' "$(podman volume ls --quiet)"
 }

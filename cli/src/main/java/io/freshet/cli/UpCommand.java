@@ -115,8 +115,8 @@ final class UpCommand implements Callable<Integer> {
             names = "--brokers",
             paramLabel = "N",
             description =
-                    "Run a local cluster of N broker processes that use the S3 WAL and share one object store. The"
-                            + " first three are voters (only the first if N is less than 3). Free ports are selected"
+                    "Run a local cluster of N broker processes that share one object store. The"
+                            + " first three are voters, and hold the replicated WAL. If N is less than 3, only the first is a voter, and the brokers use the S3 WAL. Free ports are selected"
                             + " unless --port and --http-port specify the first ones. A larger N adds brokers to an existing local cluster. See `freshet broker`.")
     @Nullable
     Integer brokers;

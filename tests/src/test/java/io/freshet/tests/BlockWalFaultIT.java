@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.wal.WalDevices;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import io.freshet.tests.workload.Workload;
@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 @RunsAlone
 @Slow.Storage
-@Expects(Expects.FAILED_DEVICE)
 class BlockWalFaultIT {
     private static final int PARTITIONS = 3;
 
@@ -66,6 +65,7 @@ class BlockWalFaultIT {
                         .as("time to new acknowledgements")
                         .isLessThan(Duration.ofSeconds(10));
                 await().atMost(Duration.ofSeconds(20)).until(() -> server.status("/readyz") == 200);
+                FaultErrors.end();
             }
         }
         try (EmbeddedServer again =
@@ -80,6 +80,7 @@ class BlockWalFaultIT {
     private void failAWhile(EmbeddedServer server, FaultyDevices devices, FaultyDevices.Fault fault, Clients clients)
             throws Exception {
         long before = devices.failures();
+        FaultErrors.FAILED_DEVICE.allow();
         devices.set(fault);
         await().atMost(Duration.ofSeconds(30)).until(() -> devices.failures() >= before + 3);
         assertThat(server.hasFailed()).isFalse();
@@ -121,9 +122,11 @@ class BlockWalFaultIT {
                     .seed(seed)
                     .start();
             writers.awaitProgress();
+            FaultErrors.FAILED_DEVICE.allow();
             devices.set(FaultyDevices.Fault.FLUSH_FAILED);
             await().until(() -> devices.failures() > 0);
         }
+        FaultErrors.end();
         try (EmbeddedServer again =
                 EmbeddedServer.start(directory.resolve("data"), port, WalDevices.ofThisMachine(), Map.of())) {
             assertThat(again.hasFailed()).isFalse();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.objectstore.testing.CloudServer;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
-import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.Disruption;
@@ -33,9 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @Slow.Storage
 @RunsAlone
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class CheckerST {
     private static final String BUCKET = "checked";
+    private static final String DEFAULT_WAL = "default";
 
     private final int seconds = Integer.getInteger("freshet.check.seconds", 20);
     private final long seed = Long.getLong("freshet.seed", System.nanoTime());
@@ -71,6 +70,12 @@ class CheckerST {
 
     @Test
     void clientsOfAClusterSeeNoAnomalyWhateverHappens() throws Exception {
+        check(DEFAULT_WAL, 3, kinds());
+    }
+
+    @Test
+    @LongRun
+    void clientsOfAClusterOnTheS3WalSeeNoAnomaly() throws Exception {
         check("s3", 3, kinds());
     }
 
@@ -105,14 +110,11 @@ class CheckerST {
                         .settings(Map.of(
                                 "storage.uri",
                                 uri,
-                                "wal.lanes",
-                                lane,
-                                "wal.lane",
-                                lane,
                                 "storage.upload.interval.ms",
                                 "2000",
                                 "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                 "1000"))
+                        .settings(lane.equals(DEFAULT_WAL) ? Map.of() : Map.of("wal.lanes", lane, "wal.lane", lane))
                         .environment(credentials)
                         .start();
                 Workload workload = Workload.mixed(cluster.bootstrap(), "checked", 4)

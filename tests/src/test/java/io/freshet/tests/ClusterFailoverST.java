@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.workload.Prober;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Path;
@@ -34,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow.Cluster
 @RunsAlone
-@Expects(Expects.LOST_SESSION)
 class ClusterFailoverST {
     private static final int WRITERS = 3;
+    private static final Map<String, String> ON_S3_WAL = Map.of("wal.lane", "s3");
     private static final long SESSION_MS = MetadataNodeConfig.DEFAULT_BROKER_SESSION_TIMEOUT_MS;
 
     /** Detection within the session. */
@@ -91,6 +91,7 @@ class ClusterFailoverST {
                 Prober probe = workload.probe()) {
             probe.acknowledgements().awaitAll(led);
             long killedNanos = probe.acknowledgements().mark();
+            FaultErrors.LOST_SESSION.allow();
             cluster.nodes().kill(victim);
             long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -126,6 +127,7 @@ class ClusterFailoverST {
                     .coordinatorId();
         }
         long killedNanos = System.nanoTime();
+        FaultErrors.LOST_SESSION.allow();
         cluster.nodes().kill(coordinator);
         writers.awaitProgress();
         report(
@@ -146,6 +148,7 @@ class ClusterFailoverST {
             workers.awaitProgress();
             int victim = otherThanController();
             long killedNanos = System.nanoTime();
+            FaultErrors.LOST_SESSION.allow();
             cluster.nodes().kill(victim);
             workers.awaitProgress();
             report(
@@ -176,6 +179,7 @@ class ClusterFailoverST {
                 stubborn.send(record(partition)).get();
             }
             probe.acknowledgements().awaitAll(led);
+            FaultErrors.LOST_SESSION.allow();
             cluster.nodes().pause(victim);
             long stoppedNanos = probe.acknowledgements().mark();
             List<Future<RecordMetadata>> late = new ArrayList<>();
@@ -191,6 +195,7 @@ class ClusterFailoverST {
                 acknowledgedLate += isAcknowledged(response) ? 1 : 0;
             }
             cluster.awaitWhole();
+            FaultErrors.end();
             report(
                     test,
                     "SIGSTOP of broker %d for %d ms: noticed after %d ms, its %d partitions took writes after %d ms; of %d"
@@ -216,8 +221,8 @@ class ClusterFailoverST {
     }
 
     @Test
-    void withoutAMajorityTheSurvivorKeepsItsPartitions(TestInfo test) throws Exception {
-        List<TopicPartition> partitions = cluster.createTopic("minority", 12);
+    void withoutAMajorityTheSurvivorKeepsItsPartitionsOnTheS3Wal(TestInfo test) throws Exception {
+        List<TopicPartition> partitions = cluster.createTopic("minority", 12, ON_S3_WAL);
         Workload writers = startWriters(partitions);
         writers.awaitProgress();
         int survivor = otherThanController();
@@ -229,6 +234,7 @@ class ClusterFailoverST {
         try (Prober probe = writers.probe(probed)) {
             probe.acknowledgements().awaitAll(survivors);
             long killedNanos = System.nanoTime();
+            FaultErrors.LOST_SESSION.allow();
             dead.forEach(cluster.nodes()::kill);
             long atKill = probe.acknowledgements().count();
             LockSupport.parkNanos(Duration.ofMillis(2 * SESSION_MS).toNanos());
@@ -260,20 +266,22 @@ class ClusterFailoverST {
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();
+        FaultErrors.end();
         writers.awaitProgress();
         writers.verify();
     }
 
     @Test
     @LongRun
-    void withoutItsStoreTheClusterWaits(TestInfo test) throws Exception {
+    void withoutItsStoreTheS3WalWaits(TestInfo test) throws Exception {
         Duration outage = Duration.ofSeconds(Integer.getInteger("freshet.outage.seconds", 10));
-        List<TopicPartition> partitions = cluster.createTopic("storeless", 12);
+        List<TopicPartition> partitions = cluster.createTopic("storeless", 12, ON_S3_WAL);
         List<Integer> all = partitions.stream().map(TopicPartition::partition).toList();
         Workload writers = startWriters(partitions);
         writers.awaitProgress();
         try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(all);
+            FaultErrors.LOST_STORE.allow();
             cluster.s3().stop();
             long goneNanos = System.nanoTime();
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
@@ -298,6 +306,7 @@ class ClusterFailoverST {
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();
+        FaultErrors.end();
         writers.awaitProgress();
         writers.verify();
     }
@@ -324,6 +333,7 @@ class ClusterFailoverST {
             probe.acknowledgements().awaitAll(led);
             long killedNanos = probe.acknowledgements().mark();
             writers.acknowledgements().mark();
+            FaultErrors.LOST_SESSION.allow();
             cluster.nodes().kill(victim);
             long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -356,6 +366,7 @@ class ClusterFailoverST {
         long startedNanos = System.nanoTime();
         ids.forEach(cluster.nodes()::start);
         cluster.awaitWhole();
+        FaultErrors.end();
         System.out.printf("  brokers %s serve again %d ms after their start%n", ids, ClusterOnS3.msSince(startedNanos));
     }
 

@@ -8,6 +8,7 @@ import io.freshet.command.local.LocalZones;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.NodeServer;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 @RunsAlone
 @Timeout(300)
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class ClusterHealthIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String BUCKET = "health";
@@ -89,6 +89,7 @@ class ClusterHealthIT {
                 BrokerServer isolated = cluster.server(3);
                 assertThat(get(isolated, "/api/cluster")).doesNotContain("cannot fail over");
 
+                FaultErrors.LOST_STORE.allow();
                 proxy.inject(Fault.HANGS);
 
                 await().atMost(TIMEOUT).until(() -> get(isolated, "/readyz").contains("released its partitions"));
@@ -107,6 +108,7 @@ class ClusterHealthIT {
                 cluster.start(3);
                 await().atMost(TIMEOUT)
                         .until(() -> get(cluster.server(3), "/readyz").equals("ok\n"));
+                FaultErrors.end();
                 await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                     cluster.reassign("orders", 0, List.of(3));
                     assertThat(cluster.leader("orders", 0)).isEqualTo(3);
@@ -143,6 +145,7 @@ class ClusterHealthIT {
                         .start();
                 writers.awaitProgress();
 
+                FaultErrors.LOST_STORE.allow();
                 proxy.inject(Fault.HANGS);
 
                 await().atMost(TIMEOUT)
@@ -183,6 +186,7 @@ class ClusterHealthIT {
                 assertThat(producer.send(new ProducerRecord<>("orders", "before")))
                         .succeedsWithin(TIMEOUT);
 
+                FaultErrors.LOST_STORE.allow();
                 proxy.inject(Fault.HANGS);
                 Future<RecordMetadata> waiting = producer.send(new ProducerRecord<>("orders", "during"));
 
@@ -216,6 +220,7 @@ class ClusterHealthIT {
                             .contains("The block WAL of brokers 1, 2, 3 cannot fail over"));
             assertThat(get(survivor, "/readyz")).isEqualTo("ok\n");
 
+            FaultErrors.LOST_SESSION.allow();
             cluster.stop(2);
             cluster.stop(3);
 

@@ -110,7 +110,12 @@ final class ClusterOnS3 implements AutoCloseable {
 
     /** Makes a topic that brokers share evenly, three replicas each. */
     List<TopicPartition> createTopic(String name, int partitions) throws ExecutionException, InterruptedException {
-        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 3)))
+        return createTopic(name, partitions, Map.of());
+    }
+
+    List<TopicPartition> createTopic(String name, int partitions, Map<String, String> configs)
+            throws ExecutionException, InterruptedException {
+        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 3).configs(configs)))
                 .all()
                 .get();
         return Workload.partitionsOf(name, partitions);

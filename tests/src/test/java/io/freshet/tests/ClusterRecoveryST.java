@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.metadata.MetadataNodeConfig;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.workload.Prober;
 import io.freshet.tests.workload.Workload;
 import java.nio.file.Files;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow.Cluster
 @RunsAlone
-@Expects(Expects.LOST_SESSION)
 class ClusterRecoveryST {
     private static final long SESSION_MS = MetadataNodeConfig.DEFAULT_BROKER_SESSION_TIMEOUT_MS;
     private static final long DETECTED_MS = 5 * SESSION_MS;
@@ -57,6 +56,7 @@ class ClusterRecoveryST {
         try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
             long killedNanos = probe.acknowledgements().mark();
+            FaultErrors.LOST_SESSION.allow();
             dead.forEach(cluster.nodes()::kill);
             long detectedMs = cluster.awaitFenced(dead, killedNanos);
             probe.acknowledgements().awaitAll(led);
@@ -86,6 +86,7 @@ class ClusterRecoveryST {
             writers.awaitProgress();
             int controller = cluster.controller();
             long stoppedNanos = System.nanoTime();
+            FaultErrors.LOST_SESSION.allow();
             cluster.nodes().pause(controller);
             long detectedMs = cluster.awaitFenced(List.of(controller), stoppedNanos);
             writers.awaitProgress();
@@ -93,6 +94,7 @@ class ClusterRecoveryST {
             assertThat(cluster.fenced()).containsExactly(controller);
             cluster.nodes().resume(controller);
             cluster.awaitWhole();
+            FaultErrors.end();
             writers.awaitProgress();
             writers.verify();
         }
@@ -118,6 +120,7 @@ class ClusterRecoveryST {
                     .toList();
             try (Prober probe = writers.probe()) {
                 probe.acknowledgements().awaitAll(led);
+                FaultErrors.LOST_SESSION.allow();
                 cluster.nodes().kill(victim);
                 long killedNanos = probe.acknowledgements().mark();
                 long detectedMs = cluster.awaitFenced(List.of(victim), killedNanos);
@@ -141,6 +144,8 @@ class ClusterRecoveryST {
                 assertThat(takenOver).isEmpty();
                 assertThat(probe.finalErrors()).isEmpty();
             }
+            cluster.awaitWhole();
+            FaultErrors.end();
             assertThat(cluster.led("block", List.of(victim))).containsExactlyInAnyOrderElementsOf(led);
             writers.awaitProgress();
             writers.verify();
@@ -164,6 +169,7 @@ class ClusterRecoveryST {
             assertThat(led).isNotEmpty();
             try (Prober probe = writers.probe()) {
                 probe.acknowledgements().awaitAll(led);
+                FaultErrors.LOST_SESSION.allow();
                 cluster.nodes().pause(victim);
                 Path wal = directory.resolve("shared-" + victim + ".wal");
                 Path detached = Files.move(wal, directory.resolve("detached"));
@@ -189,6 +195,7 @@ class ClusterRecoveryST {
             }
             cluster.nodes().start(victim);
             cluster.awaitWhole();
+            FaultErrors.end();
             writers.awaitProgress();
             writers.verify();
         }

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.nemesis.WalStoreGroup;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Cluster
 @Slow.Storage
 @RunsAlone
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class ExpressWalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PARTITIONS = 3;
@@ -45,6 +44,7 @@ class ExpressWalST {
                 Workload workload = start(cluster)) {
             awaitCommit(workload);
 
+            FaultErrors.LOST_STORE.allow();
             stores.get(0).stop();
             awaitWrites(workload);
             cluster.kill(otherThanController(cluster));
@@ -64,6 +64,7 @@ class ExpressWalST {
                 Workload workload = start(cluster)) {
             awaitCommit(workload);
 
+            FaultErrors.LOST_STORE.allow();
             stores.get(0).stop();
             stores.get(1).stop();
             long killedNanos = System.nanoTime();
@@ -80,6 +81,8 @@ class ExpressWalST {
                             .hasSize(PARTITIONS));
             stores.get(1).restart();
             awaitWrites(workload);
+            cluster.awaitReady();
+            FaultErrors.end();
 
             assertThat(workload.verify()).isGreaterThan(50);
         }
@@ -94,6 +97,7 @@ class ExpressWalST {
             awaitCommit(workload);
 
             int victim = otherThanController(cluster);
+            FaultErrors.LOST_SESSION.allow();
             cluster.kill(victim);
             awaitWrites(workload);
 
@@ -111,6 +115,7 @@ class ExpressWalST {
                 Cluster cluster = start(3, "express", Map.of("wal.express.uris", uris(all, 0, 3)));
                 Workload workload = start(cluster)) {
             awaitCommit(workload);
+            FaultErrors.LOST_STORE.allow();
             all.get(0).empty();
 
             for (int id : cluster.ids()) {

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.MetadataNodeConfig;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.Incidents;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.PrivateNetwork;
@@ -99,7 +99,7 @@ public final class PartitionScenarios implements AutoCloseable {
             int lonely = all.otherThanController();
             all.cutOff("cut from all", lonely, SESSION_MS, () -> all.cutAll(lonely), () -> all.joinAll(lonely));
             all.withoutItsStore(all.otherThanController());
-            Incidents.requireOnly(Expects.LOST_SESSION, Expects.LOST_STORE);
+            Incidents.requireOnly();
             all.times.assertAll();
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
@@ -171,6 +171,7 @@ public final class PartitionScenarios implements AutoCloseable {
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> !direct.acknowledged().isEmpty());
             long cutNanos = System.nanoTime();
+            FaultErrors.LOST_STORE.allow();
             cut.run();
             long detectedMs = awaitFencedByOthers(victim, cutNanos);
             awaitOtherLeaders(victim, topic);
@@ -208,6 +209,7 @@ public final class PartitionScenarios implements AutoCloseable {
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();
+        FaultErrors.end();
         writers.awaitProgress();
         writers.verify();
         assertRead(partitions.get(0), promised);
@@ -301,6 +303,7 @@ public final class PartitionScenarios implements AutoCloseable {
         writers.awaitProgress();
         try (Prober probe = writers.probe()) {
             probe.acknowledgements().awaitAll(led);
+            FaultErrors.LOST_STORE.allow();
             network.cut(victim, Link.STORE);
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             long atFirst = probe.acknowledgements().count();
@@ -318,6 +321,7 @@ public final class PartitionScenarios implements AutoCloseable {
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();
+        FaultErrors.end();
         writers.awaitProgress();
         writers.verify();
     }

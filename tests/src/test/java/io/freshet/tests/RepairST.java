@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damage that stops a failover or a start needs no command but {@code freshet storage repair}. */
 @Slow.Storage
 @LongRun
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE, "Failed to open", "data/"})
+@Expects({"Failed to open", "data/"})
 class RepairST {
     private static final TopicPartition LOG = new TopicPartition("log", 0);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -40,6 +41,7 @@ class RepairST {
     void aFailoverContinuesAfterALostSlot() throws Exception {
         try (Cluster cluster = startWithRecords(3)) {
             Files.delete(objectWith("wal", "value-2"));
+            FaultErrors.LOST_STORE.allow();
             cluster.kill(3);
             await().atMost(TIMEOUT).until(() -> (cluster.log(1) + cluster.log(2)).contains("storage repair"));
 
@@ -52,6 +54,7 @@ class RepairST {
             Files.writeString(directory.resolve("store/meta/owner"), "fresh");
             cluster.start(3);
             cluster.awaitReady();
+            FaultErrors.end();
             assertThat(repair(cluster, "--deep").requireSuccess()).contains("All objects are intact");
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.Command;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import java.io.IOException;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes without WAL settings serve idempotent and transactional clients while machines and disks are lost. */
 @Slow.Cluster
 @Slow.Storage
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class ReplicatedWalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -37,12 +36,13 @@ class ReplicatedWalST {
 
     @Test
     void theDefaultSurvivesTheLossOfAMachine() throws Exception {
-        try (Cluster cluster = start();
+        try (Cluster cluster = start(Map.of());
                 Workload workload = start(cluster)) {
             awaitStores(cluster, 3, cluster.ids());
             awaitProgress(workload);
             assertThat(fsck(cluster).errors()).doesNotContain("does not count");
 
+            FaultErrors.LOST_SESSION.allow();
             destroy(cluster, 3);
 
             awaitProgress(workload);
@@ -55,7 +55,7 @@ class ReplicatedWalST {
     @Test
     @LongRun
     void aClusterMovesToItAndBackUnderLoad() throws Exception {
-        try (Cluster cluster = start("wal.lane=block");
+        try (Cluster cluster = start(Map.of("wal.lane", "block"));
                 Workload workload = start(cluster)) {
             roll(cluster, workload, "wal.lanes=express,s3", "wal.lane=express");
             awaitStores(cluster, 3, cluster.ids());
@@ -72,10 +72,11 @@ class ReplicatedWalST {
     @Test
     @LongRun
     void twoVotersWaitAfterAPowerLossUntilTheOperatorAcceptsThem() throws Exception {
-        try (Cluster cluster = start();
+        try (Cluster cluster = start(Map.of());
                 Workload workload = start(cluster)) {
             awaitStores(cluster, 3, cluster.ids());
             awaitProgress(workload);
+            FaultErrors.LOST_STORE.allow();
             cluster.ids().forEach(cluster::kill);
             cluster.start(1);
             cluster.start(2);
@@ -102,10 +103,11 @@ class ReplicatedWalST {
     @Test
     @LongRun
     void aRestoreKeepsWhatTheLastVoterHolds() throws Exception {
-        try (Cluster cluster = start();
+        try (Cluster cluster = start(Map.of());
                 Workload workload = start(cluster)) {
             awaitStores(cluster, 3, cluster.ids());
             awaitProgress(workload);
+            FaultErrors.LOST_STORE.allow();
             destroy(cluster, 2);
             awaitProgress(workload); // voter 1 has every slot from here on
             destroy(cluster, 3);
@@ -131,25 +133,22 @@ class ReplicatedWalST {
             cluster.awaitReady();
 
             awaitStores(cluster, 3, cluster.ids());
+            FaultErrors.end();
             awaitProgress(workload);
             assertThat(workload.verify()).isGreaterThan(50);
         }
     }
 
-    private Cluster start(String... walSettings) throws Exception {
-        Cluster cluster = Cluster.of(directory.resolve("cluster"), 3)
+    private Cluster start(Map<String, String> walSettings) throws Exception {
+        return Cluster.of(directory.resolve("cluster"), 3)
                 .settings(Map.of(
                         "broker.session.timeout.ms", "10000",
                         "offsets.topic.num.partitions", "3",
                         "transaction.state.log.num.partitions", "3",
                         "group.initial.rebalance.delay.ms", "0",
                         "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000"))
-                .prepare();
-        for (int id : cluster.ids()) {
-            start(cluster, id, walSettings);
-        }
-        cluster.awaitReady();
-        return cluster;
+                .settings(walSettings)
+                .start();
     }
 
     private static void start(Cluster cluster, int id, String... walSettings) throws IOException {

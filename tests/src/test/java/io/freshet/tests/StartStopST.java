@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.Command;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.store.Fault;
@@ -114,11 +114,11 @@ class StartStopST {
     }
 
     @Test
-    @Expects(Expects.FAILED_DEVICE)
     void theProcessOutlivesAWalThatFails() throws Exception {
         try (FreshetProcess server = FreshetProcess.start(data(), small())) {
             assertThat(server.stop()).isZero();
         }
+        FaultErrors.FAILED_DEVICE.allow();
         try (FreshetProcess server = FreshetProcess.startBy(limited(16), data(), Map.of(), small())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("t", 1, Map.of());
@@ -138,6 +138,7 @@ class StartStopST {
             assertThat(server.isAlive()).isTrue();
             assertThat(Files.readString(server.logFile())).contains("it acknowledges no further writes");
         }
+        FaultErrors.end();
         try (FreshetProcess server = FreshetProcess.start(data(), small())) {
             assertThat(server.stop()).isZero();
         }

@@ -36,7 +36,6 @@ class UndeleteST {
     private static final List<TopicPartition> PARTITIONS = Workload.partitionsOf(TOPIC, 6);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Map<String, String> SETTINGS = Map.of(
-            "wal.lane", "s3",
             "auto.create.topics.enable", "false",
             "group.initial.rebalance.delay.ms", "0",
             "group.consumer.min.heartbeat.interval.ms", "500",

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.format.SlotObjects;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Workload;
@@ -177,7 +177,6 @@ class WalLanesST {
     }
 
     @Test
-    @Expects(Expects.LOST_SESSION)
     void aFencedLaneEndsTheServerAndTheNextStartTakesItOver() throws Exception {
         try (FreshetProcess server = start("s3")) {
             Clients clients = new Clients(server.bootstrap());
@@ -187,9 +186,11 @@ class WalLanesST {
                     .seed(seed)
                     .start();
             writers.awaitProgress();
+            FaultErrors.LOST_SESSION.allow();
             fenceLane();
             assertThat(server.awaitExit()).isEqualTo(1);
             assertThat(Files.readString(server.logFile())).contains("Shutting down this node");
+            FaultErrors.end();
             server.start();
             writers.awaitProgress();
             writers.verify();

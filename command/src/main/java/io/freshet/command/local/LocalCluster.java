@@ -132,6 +132,13 @@ public final class LocalCluster {
         if (!zones.names().isEmpty()) {
             all.putIfAbsent("zone.routing", "on");
         }
+        if (brokers < VOTERS) {
+            // The only voter would take the default of a single node, which cannot fail over.
+            all.putIfAbsent(WalKeys.WAL_LANE, WalKeys.S3);
+        }
+        if (WalKeys.S3.equals(all.get(WalKeys.WAL_LANE))) {
+            all.putIfAbsent(WalKeys.WAL_LANES, WalKeys.S3);
+        }
         return new LocalCluster(
                         directory.toAbsolutePath().normalize(),
                         Uuid.randomUuid().toString(),
@@ -334,9 +341,6 @@ public final class LocalCluster {
         values.put("log.dirs", node.dataDirectory().toString());
         values.put(FreshetKeys.HTTP_LISTENER, node.http());
         values.put(FreshetKeys.STORAGE_URI, directory.resolve("objects").toUri().toString());
-        values.put(WalKeys.WAL_LANES, WalKeys.S3);
-        values.put(WalKeys.WAL_LANE, WalKeys.S3);
-
         return values;
     }
 

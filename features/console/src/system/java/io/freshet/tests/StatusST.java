@@ -8,6 +8,7 @@ import io.freshet.command.local.LocalCluster;
 import io.freshet.command.local.LocalClusterNode;
 import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.cluster.FakeClocks;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Causes problems of brokers, the quorum and the store on real processes, and sees each appear and clear. */
 @Slow.Tools
 @Timeout(600)
-@Expects(Expects.LOST_SESSION)
 class StatusST {
     private static final String[] BLOCK_WAL = {
         "wal.lanes=block", "wal.lane=block", "wal.takeover.path=", "wal.capacity.bytes=25165824"
@@ -181,6 +181,7 @@ class StatusST {
                 server.hasOnly("broker_down", "voter");
             });
             server.clears();
+            FaultErrors.end();
         }
     }
 
@@ -202,6 +203,7 @@ class StatusST {
             }
             server.hasOnly("sessions");
             assertThat(server.status().output()).contains("Broker 3 has lost its session 3 times");
+            FaultErrors.end();
             server.process().stop();
             server.process().start();
             assertThat(server.get("/api/events").split("Broker 3 lost its session", -1))
@@ -214,6 +216,7 @@ class StatusST {
             WatchedServer survivor = new WatchedServer(
                     server.process(),
                     LocalCluster.read(directory.resolve("data")).node(3).http());
+            FaultErrors.LOST_SESSION.allow();
             signal("-STOP", 1);
             try {
                 whilePaused(2, () -> {
@@ -225,6 +228,7 @@ class StatusST {
             }
             survivor.clears();
             server.clears();
+            FaultErrors.end();
 
             change(server, "drain-broker", "{'broker': 3, 'isDrained': true}");
             whilePaused(3, () -> {
@@ -252,12 +256,14 @@ class StatusST {
                     .orElseThrow()
                     .replicaDirectoryId();
 
+            FaultErrors.LOST_SESSION.allow();
             shell("bin/freshet broker kill 3 --data " + data);
             shell("rm -r " + data.resolve("node-3/data"));
             shell("bin/kafka-storage.sh format --no-initial-controllers --config " + config + " --cluster-id "
                     + admin.describeCluster().clusterId().get());
             shell("bin/freshet broker start 3 --data " + data);
             server.awaitText("/api/status", "Node 3 runs on a new disk");
+            FaultErrors.end();
 
             shell(quorum + " remove-controller --controller-id 3 --controller-directory-id " + oldDirectory);
             server.awaitText("/api/status", "Controller 3 is not a voter");
@@ -288,6 +294,7 @@ class StatusST {
             createOn(admin, 3, 1, Map.of("table.enable", "true"));
             whilePaused(3, () -> server.appears("partitions_offline", "table_publisher"));
             server.hasOnly("failover");
+            FaultErrors.end();
             server.process().stop();
         }
         try (WatchedServer server = start(3, Map.of(), "wal.lane=s3")) {
@@ -330,6 +337,7 @@ class StatusST {
     }
 
     private void whilePaused(int broker, Runnable check) throws Exception {
+        FaultErrors.LOST_SESSION.allow();
         signal("-STOP", broker);
         try {
             check.run();

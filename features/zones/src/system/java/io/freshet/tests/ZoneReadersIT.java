@@ -80,7 +80,6 @@ class ZoneReadersIT {
     }
 
     @Test
-    @LongRun
     void zoneReadersReadTheReplicatedWal(@TempDir Path directory) throws Exception {
         readInZones(directory, "express");
     }

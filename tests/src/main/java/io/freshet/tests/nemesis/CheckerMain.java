@@ -4,7 +4,6 @@ package io.freshet.tests.nemesis;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
-import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.Incidents;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.cluster.ClusterPlan;
@@ -101,7 +100,7 @@ public final class CheckerMain {
         Files.createDirectories(directory);
         Path history = historyFile(options, directory);
         List<String> zones = options.zones();
-        int brokers = Math.max((int) options.number("brokers"), zones.size());
+        int brokers = options.brokers();
         Optional<PrivateNetwork> network =
                 Enclosed.isEnclosed() ? Optional.of(PrivateNetwork.create(brokers)) : Optional.empty();
         ClusterPlan plan = Cluster.of(directory.resolve("fleet"), brokers);
@@ -145,8 +144,6 @@ public final class CheckerMain {
         settings.put("storage.uri", storeUri);
         if (options.isReplicated()) {
             // With the default upload interval, more records depend on the disks.
-            settings.put("wal.lanes", "express,s3");
-            settings.put("wal.lane", "express");
             settings.put("controller.quorum.auto.join.enable", "true");
         } else {
             settings.put("wal.lanes", options.text("lane"));
@@ -184,9 +181,7 @@ public final class CheckerMain {
                 problems.addAll(zones.finish(OUT));
             }
             problems.addAll(workload.finish(Duration.ofSeconds(options.number("final-seconds"))));
-            Incidents.takeExcept(Expects.LOST_SESSION, Expects.LOST_STORE).stream()
-                    .limit(20)
-                    .forEach(problems::add);
+            Incidents.takeExcept().stream().limit(20).forEach(problems::add);
             return evaluate(history, workload.errors(), problems);
         }
     }

@@ -29,7 +29,8 @@ final class CheckerOptions {
               --history FILE     where the history is kept
               --final-seconds N  time for the final reads (120)
               --seed N           draws everything (from the clock)
-              --lane LANE        the WAL of its own servers: block, s3, replicated, or express with three more S3 servers (s3)
+              --lane LANE        the WAL of its own servers: block, s3, replicated, or express with three more S3 servers
+                                 (replicated with three or more brokers, and otherwise s3)
               --nemesis LIST     of kill,controller,pair,voters,pause,restart,partition,slow,clock,store,outage,move,zone,
                                  routing (all that this machine permits; the last two need --zones), and with --lane express
                                  wal-kill,wal-pause,wal-empty,wal-zone,wal-pair, and with --lane replicated
@@ -55,7 +56,7 @@ final class CheckerOptions {
             Map.entry("history", ""),
             Map.entry("final-seconds", "120"),
             Map.entry("seed", ""),
-            Map.entry("lane", "s3"),
+            Map.entry("lane", ""),
             Map.entry("nemesis", ""),
             Map.entry("store-latency", "0"),
             Map.entry("zones", ""),
@@ -79,6 +80,9 @@ final class CheckerOptions {
                 values.put(name, arguments[i + 1]);
             }
         }
+        if (text("lane").isEmpty()) {
+            values.put("lane", brokers() < 3 ? "s3" : "replicated");
+        }
         if (!Collections.disjoint(kinds(), Abilities.OF_ZONES) && zones().isEmpty()) {
             throw new IllegalArgumentException("The faults zone and routing need --zones");
         }
@@ -88,7 +92,7 @@ final class CheckerOptions {
         if (!isReplicated() && kinds().stream().anyMatch(Disruption.Kind::needsReplicas)) {
             throw new IllegalArgumentException("The faults machine, disk-*, rolling and power need --lane replicated");
         }
-        if (isReplicated() && number("brokers") < 3) {
+        if (isReplicated() && brokers() < 3) {
             throw new IllegalArgumentException("--lane replicated needs --brokers 3 or more");
         }
         seed = text("seed").isEmpty() ? System.nanoTime() : number("seed");
@@ -105,6 +109,11 @@ final class CheckerOptions {
 
     long number(String name) {
         return Long.parseLong(text(name));
+    }
+
+    /** At least one in each zone. */
+    int brokers() {
+        return Math.max((int) number("brokers"), zones().size());
     }
 
     boolean isExpress() {

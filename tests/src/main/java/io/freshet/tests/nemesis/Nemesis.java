@@ -2,6 +2,7 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.common.FreshetException;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.workload.Availability;
@@ -107,6 +108,7 @@ public final class Nemesis {
         List<Disruption> chosen = choose();
         long lengthMs = random.nextInt(4) == 0 ? 6000 + random.nextInt(8000) : 500 + random.nextInt(5500);
         long sinceNanos = System.nanoTime();
+        FaultErrors.LOST_STORE.allow();
         for (Disruption disruption : chosen) {
             disruption.begin();
         }
@@ -124,6 +126,7 @@ public final class Nemesis {
         report.add(chosen, sinceNanos, endedNanos, availability.outagesSince(sinceNanos - BEFORE_NANOS));
         if (problems.isEmpty()) {
             cluster.awaitReady(); // else the next fault would meet one that is not over
+            FaultErrors.end();
         }
     }
 

@@ -78,8 +78,8 @@ final class Brokers implements AutoCloseable {
 
     private Map<String, String> wal(Kind kind, Path directory) throws IOException {
         return switch (kind) {
-            case KAFKA, S3 -> Map.of();
-            case REPLICATED -> Map.of("wal.lanes", "express,s3", "wal.lane", "express");
+            case KAFKA, REPLICATED -> Map.of();
+            case S3 -> Map.of("wal.lanes", "s3", "wal.lane", "s3");
             case EXPRESS ->
                 Map.of(
                         "wal.lanes",

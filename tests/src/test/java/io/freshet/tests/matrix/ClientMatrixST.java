@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** No common client fails, loses or duplicates records during a fault in which it does not on Kafka. */
 @Slow.Cluster
-@Expects(Expects.LOST_SESSION)
 class ClientMatrixST {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(180);
     /** Kafka's session timeout is 9 seconds. */
@@ -38,7 +38,7 @@ class ClientMatrixST {
     @Test
     void saramaSurvivesACrash() throws Exception {
         run(
-                Brokers.Kind.S3,
+                Brokers.Kind.REPLICATED,
                 Map.of(
                         "broker.session.timeout.ms",
                         "9000",
@@ -53,7 +53,7 @@ class ClientMatrixST {
     @LongRun
     @ParameterizedTest
     @MethodSource("systems")
-    @Expects({Expects.LOST_STORE, "kafka.log exited with code 143 after SIGTERM"})
+    @Expects("kafka.log exited with code 143 after SIGTERM")
     void allClientsSurviveAllFaults(Brokers.Kind system) throws Exception {
         run(system, Map.of(), selected("clients", Client.class), selected("faults", Fault.class));
     }
@@ -141,6 +141,7 @@ class ClientMatrixST {
             case KILL, KILL_CONTROLLER -> {
                 ServerProcess victim = move(brokers, topics, fault == Fault.KILL ? 1 : 0);
                 begin(fault);
+                FaultErrors.LOST_SESSION.allow();
                 victim.kill();
                 processes.forEach(ClientProcess::noteInFlight);
                 awaitRecovery();
@@ -148,6 +149,7 @@ class ClientMatrixST {
             case FREEZE -> {
                 ServerProcess victim = move(brokers, topics, 1);
                 begin(fault);
+                FaultErrors.LOST_STORE.allow();
                 victim.signal("STOP");
                 processes.forEach(ClientProcess::noteInFlight);
                 Thread.sleep(FREEZE_TIME.toMillis());
@@ -163,6 +165,7 @@ class ClientMatrixST {
         brokers.startAll();
         brokers.electPreferredLeaders();
         awaitRecovery();
+        FaultErrors.end();
     }
 
     /** Moves the groups to the node that is {@code distance} after the active controller, and returns that node. */

@@ -22,11 +22,14 @@ class RandomWorkloadST {
     /** 46 consumers of large records stall at the minimum memory limit, beside a {@code compact,delete} topic. */
     private static final long STALLED_CONSUMERS = 59_078;
 
+    /** Three brokers on the replicated WAL move partitions under large records, transactions and a share group. */
+    private static final long DEFAULT_WAL = 5;
+
     /** {@code -Dfreshet.workload.seed} and {@code -Dfreshet.workload.seeds} select the first of other seeds, and their number. */
     static LongStream seeds() {
         Long first = Long.getLong("freshet.workload.seed");
         return first == null
-                ? LongStream.of(QUIET_PARTITIONS, STALLED_CONSUMERS)
+                ? LongStream.of(QUIET_PARTITIONS, STALLED_CONSUMERS, DEFAULT_WAL)
                 : LongStream.range(first, first + Long.getLong("freshet.workload.seeds", 1));
     }
 
@@ -38,7 +41,7 @@ class RandomWorkloadST {
         try {
             Plan plan = Plan.draw(seed);
             // CI has time for the damage of one seed.
-            Damage damage = seed == QUIET_PARTITIONS ? Damage.NONE : Damage.draw(plan);
+            Damage damage = seed == QUIET_PARTITIONS || seed == DEFAULT_WAL ? Damage.NONE : Damage.draw(plan);
             assertThat(RandomWorkload.run(plan, damage, directory, false)).isEmpty();
         } finally {
             System.setProperty(LEAK_DETECTION, Objects.requireNonNullElse(level, "simple"));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code rehearse}, {@code exclude} and {@code remove} with Apache Kafka and three brokers that use the S3 WAL. */
+/** {@code rehearse}, {@code exclude} and {@code remove} with Apache Kafka and three brokers. */
 @LongRun
 @Slow.Link
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -50,15 +50,7 @@ class LinkRehearsalST {
         directory = temporary;
         source = KafkaProcess.shared();
         cluster = Cluster.of(Files.createDirectory(directory.resolve("freshet")), 3)
-                .settings(Map.of(
-                        "wal.lanes",
-                        "s3",
-                        "wal.lane",
-                        "s3",
-                        "offsets.topic.num.partitions",
-                        "3",
-                        "group.initial.rebalance.delay.ms",
-                        "0"))
+                .settings(Map.of("offsets.topic.num.partitions", "3", "group.initial.rebalance.delay.ms", "0"))
                 .start();
         admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
         orders = source.createTopic("orders", 1, Map.of());

@@ -62,7 +62,7 @@ class MigrationST {
 
     @Test
     void withoutFaults() throws Exception {
-        migrate(Map.of());
+        migrate();
 
         // The link leaves the rehearsal's topic alone even if it selects it.
         link("add", "--topics", "freshet-rehearsal-.*");
@@ -74,13 +74,12 @@ class MigrationST {
         }
     }
 
-    /** With the S3 WAL, so that partitions fail over. */
     @Test
     @LongRun
     @Expects("cannot connect to broker") // A node that is killed in consecutive steps can miss two probes in a row.
     void withANodeKilledInEachStep() throws Exception {
         hasFaults = true;
-        migrate(Map.of("wal.lanes", "s3", "wal.lane", "s3"));
+        migrate();
     }
 
     @AfterEach
@@ -90,9 +89,9 @@ class MigrationST {
         }
     }
 
-    private void migrate(Map<String, String> wal) throws Exception {
+    private void migrate() throws Exception {
         System.out.println("Seed " + seed + ", logs in " + directory);
-        startClusters(wal);
+        startClusters();
         String topic = source.createTopic("orders", MovedProducer.PARTITIONS, Map.of());
         CountingJob job = new CountingJob(source.createTopic(topic + "-in", 1, Map.of()), directory.resolve("streams"));
         job.run("first", source.bootstrap(), 0);
@@ -148,9 +147,9 @@ class MigrationST {
         assertThat(restored.records()).isEqualTo(CountingJob.RECORDS);
     }
 
-    private void startClusters(Map<String, String> wal) throws Exception {
+    private void startClusters() throws Exception {
         source = open(KafkaProcess.shared());
-        Map<String, String> settings = new java.util.HashMap<>(wal);
+        Map<String, String> settings = new java.util.HashMap<>();
         settings.put("offsets.topic.num.partitions", "3");
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");

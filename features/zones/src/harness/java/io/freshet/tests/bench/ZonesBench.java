@@ -41,6 +41,8 @@ public final class ZonesBench {
                         .settings(Map.of(
                                 "storage.uri",
                                 store.uri(),
+                                "wal.lane",
+                                "s3",
                                 "balance.enabled",
                                 "false",
                                 "broker.session.timeout.ms",

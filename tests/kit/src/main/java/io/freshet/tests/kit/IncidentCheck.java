@@ -30,6 +30,7 @@ public final class IncidentCheck implements BeforeAllCallback, AfterEachCallback
 
     @Override
     public void afterEach(ExtensionContext context) {
+        FaultErrors.end();
         Incidents.requireOnly(expected(context).toArray(String[]::new));
     }
 

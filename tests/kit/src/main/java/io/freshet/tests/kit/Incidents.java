@@ -25,10 +25,31 @@ public final class Incidents {
     private static final Queue<String> REPORTED = new ConcurrentLinkedQueue<>();
     private static final Set<Runnable> SOURCES = ConcurrentHashMap.newKeySet();
 
+    private static volatile List<Pattern> allowed = List.of();
+
     private Incidents() {}
 
     public static void report(String incident) {
-        REPORTED.add(incident);
+        if (!matches(allowed, incident)) {
+            REPORTED.add(incident);
+        }
+    }
+
+    /** From now on, ignores only the incidents in which one of the regular expressions is found. */
+    static void allowOnly(String... regexes) {
+        SOURCES.forEach(Runnable::run);
+        allowed = compile(regexes);
+    }
+
+    private static List<Pattern> compile(String... regexes) {
+        return Stream.of(regexes)
+                .map(regex -> Pattern.compile(regex, Pattern.DOTALL))
+                .toList();
+    }
+
+    private static boolean matches(List<Pattern> patterns, String incident) {
+        String text = incident.split(CONTEXT, 2)[0];
+        return patterns.stream().anyMatch(pattern -> pattern.matcher(text).find());
     }
 
     /** Runs {@code source} before each check, so that it can report what is new. */
@@ -46,14 +67,10 @@ public final class Incidents {
     /** Removes all incidents, and returns those in which none of the regular expressions is found. */
     public static List<String> takeExcept(String... expected) {
         SOURCES.forEach(Runnable::run);
-        List<Pattern> patterns = Stream.of(expected)
-                .map(regex -> Pattern.compile(regex, Pattern.DOTALL))
-                .toList();
+        List<Pattern> patterns = compile(expected);
         return Stream.generate(REPORTED::poll)
                 .takeWhile(Objects::nonNull)
-                .filter(incident -> patterns.stream()
-                        .noneMatch(pattern ->
-                                pattern.matcher(incident.split(CONTEXT, 2)[0]).find()))
+                .filter(incident -> !matches(patterns, incident))
                 .toList();
     }
 
@@ -67,7 +84,7 @@ public final class Incidents {
         unexpected.forEach(
                 incident -> firstOfKind.putIfAbsent(incident.split("\n", 2)[0].replaceAll("\\d+", ""), incident));
         throw new AssertionError("Unexpected incidents: " + unexpected.size()
-                + ". Fix the cause, or declare with @Expects those that the test provokes."
+                + ". Fix the cause, or declare those that the test provokes with FaultErrors or @Expects."
                 + firstOfKind.values().stream()
                         .limit(MAX_SHOWN)
                         .map(incident -> "\n* " + incident)

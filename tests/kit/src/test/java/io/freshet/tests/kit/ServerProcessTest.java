@@ -4,7 +4,10 @@ package io.freshet.tests.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +78,25 @@ class ServerProcessTest {
                     .contains(entry, server.logFile().toString());
         }
         assertThat(Incidents.takeExcept()).isEmpty();
+    }
+
+    @Test
+    void theErrorsOfAFaultAreAllowedOnlyWhileItLasts() throws IOException {
+        try (ServerProcess server = start(SERVE)) {
+            logFailedSeal(server, "before");
+            FaultErrors.LOST_STORE.allow();
+            logFailedSeal(server, "during");
+            FaultErrors.end();
+            logFailedSeal(server, "after");
+        }
+        assertThat(Incidents.takeExcept())
+                .satisfiesExactly(
+                        first -> assertThat(first).endsWith("before"),
+                        last -> assertThat(last).endsWith("after"));
+    }
+
+    private static void logFailedSeal(ServerProcess server, String when) throws IOException {
+        Files.writeString(server.logFile(), "ERROR Failed to seal " + when + "\n", StandardOpenOption.APPEND);
     }
 
     private ServerProcess start(String script) {
