@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables;
 
+import io.freshet.broker.api.Permissions;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.http.HttpCall;
 import io.freshet.broker.http.HttpPermissions;
@@ -82,6 +83,17 @@ record AclCatalogPermissions(TableTopics topics, Access access, boolean delegate
         @Override
         public boolean allows(Action action, String topic) {
             return createsAnyTopic(action) || permissions(action).sees(operation(action), ResourceType.TOPIC, topic);
+        }
+
+        @Override
+        public boolean allowsOnAllTopics(Action action) {
+            HttpPermissions sender = permissions(action);
+            return sender.caller() == null || sender.permissions() == Permissions.ALL;
+        }
+
+        @Override
+        public boolean isOperator() {
+            return writer.seesCluster(AclOperation.ALTER);
         }
 
         @Override

@@ -77,7 +77,27 @@ class CatalogRoutesIT {
                     .isEqualTo(406);
             assertUnchanged(owner);
             assertThatChoosingATableNameNeedsCreate(server, admin);
+            assertThatATableKeepsTheAclsOfADeletedTopic(owner, eve, admin);
         }
+    }
+
+    private static void assertThatATableKeepsTheAclsOfADeletedTopic(HttpVisitor owner, HttpVisitor eve, Admin admin)
+            throws Exception {
+        admin.createAcls(List.of(allow("eve", "shop.metrics", AclOperation.ALL)))
+                .all()
+                .get();
+        await().until(() -> eve.get(TABLES + "/metrics").statusCode() == 200);
+        String bind = """
+                {"requirements": [], "updates": [
+                 {"action": "set-properties", "updates": {"freshet.topic": "payroll", "freshet.topic-id": "deleted"}}]}""";
+        assertThat(owner.send("POST", TABLES + "/metrics", bind).statusCode()).isEqualTo(200);
+
+        assertThat(eve.get(TABLES + "/metrics").body())
+                .contains("requires the READ permission on the topic")
+                .doesNotContain("payroll");
+        assertThat(eve.get(TABLES).body()).doesNotContain("metrics");
+        assertThat(eve.send("DELETE", TABLES + "/metrics", "").statusCode()).isEqualTo(403);
+        assertUnchanged(owner);
     }
 
     private static AclBinding allow(String user, String topic, AclOperation operation) {

@@ -23,6 +23,14 @@ public interface CatalogPermissions {
     /** Whether the ACLs of {@code topic} allow the action. A denial is not audited. */
     boolean allows(Action action, String topic);
 
+    /** Whether no ACL can deny the action, so that a table need not be loaded to find its topic. */
+    default boolean allowsOnAllTopics(Action action) {
+        return false;
+    }
+
+    /** Whether the sender may alter the cluster. A denial is not audited. */
+    boolean isOperator();
+
     /** @throws io.freshet.common.FreshetException DENIED unless the ACLs of {@code topic} allow the action */
     void require(Action action, String topic);
 

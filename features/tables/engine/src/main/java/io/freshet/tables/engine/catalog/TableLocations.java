@@ -6,9 +6,14 @@ import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.store.ConfinedFiles;
 import io.freshet.tables.engine.store.ReservedPaths;
 import io.freshet.tables.engine.store.TableDirectory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.iceberg.BaseTable;
@@ -17,6 +22,8 @@ import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.io.SupportsPrefixOperations;
 import org.jspecify.annotations.Nullable;
 
 /** Decides where the tables of a catalog may store files. Each table has one directory that no other table shares. Calls may block. */
@@ -69,6 +76,33 @@ public final class TableLocations {
         if (fault.isPresent()) {
             throw invalid(location, fault.get() + "; omit the location, or specify an unused directory");
         }
+    }
+
+    /**
+     * The metadata files of dropped tables whose directories overlap {@code location}, the latest of each. The location must be {@linkplain
+     * #requireAvailable available}. Empty if an external catalog decides.
+     */
+    public Collection<String> droppedTablesAt(String location) {
+        if (root == null || !location.startsWith(root + "/") || !(files instanceof SupportsPrefixOperations store)) {
+            return List.of();
+        }
+        List<String> prefixes = new ArrayList<>(List.of(location));
+        for (int end = location.lastIndexOf('/'); end > root.length(); end = location.lastIndexOf('/', end - 1)) {
+            prefixes.add(location.substring(0, end) + "/metadata");
+        }
+        Map<TableDirectory, String> latest = new HashMap<>();
+        for (String prefix : prefixes) {
+            for (FileInfo file : store.listPrefix(prefix)) {
+                if (file.location().endsWith(".metadata.json")) {
+                    latest.merge(
+                            TableDirectory.ofMetadataFile(file.location()),
+                            file.location(),
+                            BinaryOperator.maxBy(Comparator.naturalOrder()));
+                }
+            }
+        }
+        latest.keySet().removeIf(directory -> !directory.overlaps(TableDirectory.of(location)));
+        return latest.values();
     }
 
     /** INVALID unless tables can be created below {@code location}. */

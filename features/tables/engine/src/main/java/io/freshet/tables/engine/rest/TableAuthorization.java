@@ -1,30 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.rest;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.tables.api.CatalogPermissions;
 import io.freshet.tables.api.CatalogPermissions.Action;
 import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.catalog.TableLocations;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.catalog.Warehouse;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 
 /**
  * Authorizes one request's operations on tables. A table uses the ACLs of a topic only if the topic's settings refer to it and the table is
- * bound to that topic's ID, or does not exist yet. Any other table uses the ACLs of a topic named {@code NAMESPACE.TABLE}. Calls block.
+ * bound to that topic's ID, or does not exist yet. Any other table uses the ACLs of a topic named {@code NAMESPACE.TABLE}. If it is still
+ * bound to a topic, that topic's ACLs must allow the operation too, so a table never becomes more accessible than its topic. Calls block.
  */
 final class TableAuthorization {
     private final Warehouse warehouse;
     private final CatalogPermissions permissions;
     private final Map<String, List<TopicTable>> topicsByTable;
+    private final Map<TableIdentifier, Stored> loaded = new HashMap<>();
+
+    /**
+     * What a table's metadata records about its topic.
+     *
+     * @param isFree whether a topic can take the name, because the table does not exist or is unclaimed
+     * @param owners the configured topics that may use the table
+     */
+    private record Stored(boolean isFree, List<TopicTable> owners, Optional<TopicBinding> binding) {}
 
     TableAuthorization(Warehouse warehouse, CatalogPermissions permissions) {
         this.warehouse = warehouse;
@@ -39,6 +54,28 @@ final class TableAuthorization {
         permissions.require(
                 owner.isPresent() ? onTopic(action) : action,
                 owner.map(TopicTable::topic).orElse(table.toString()));
+        if (action != Action.CREATE) {
+            formerTopic(action, table).ifPresent(topic -> requireOnFormerTopic(action, table, topic));
+        }
+    }
+
+    /** The denial omits the topic's name, which the caller may not be allowed to see. */
+    private void requireOnFormerTopic(Action action, TableIdentifier table, String topic) {
+        if (topic.isEmpty()) {
+            permissions.requireOperator();
+            return;
+        }
+        try {
+            permissions.require(onTopic(action), topic);
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.DENIED) {
+                throw e;
+            }
+            throw new FreshetException(
+                    ErrorKind.DENIED,
+                    "The table " + table + " requires the " + onTopic(action) + " permission on the topic that was"
+                            + " published to it; see docs/guides/http-security.md#catalog-permissions");
+        }
     }
 
     /** The broker's access allows reading, writing and deleting the table's files. */
@@ -46,13 +83,55 @@ final class TableAuthorization {
         permissions.requireFileAccess(
                 decidingTopic(Action.READ, table).map(TopicTable::topic).orElse(table.toString()));
         permissions.requireOperator();
+        require(Action.READ, table);
         require(Action.WRITE, table);
     }
 
+    /** A name that the settings of a visible topic contain reveals nothing, so a listing does not load such tables. */
     boolean isVisible(TableIdentifier table) {
-        return permissions.allows(
-                Action.DESCRIBE,
-                decidingTopic(Action.DESCRIBE, table).map(TopicTable::topic).orElse(table.toString()));
+        Optional<TopicTable> owner = decidingTopic(Action.DESCRIBE, table);
+        if (!permissions.allows(Action.DESCRIBE, owner.map(TopicTable::topic).orElse(table.toString()))) {
+            return false;
+        }
+        return candidates(table).stream().anyMatch(topic -> permissions.allows(Action.DESCRIBE, topic.topic()))
+                || formerTopic(Action.DESCRIBE, table)
+                        .map(topic ->
+                                topic.isEmpty() ? permissions.isOperator() : permissions.allows(Action.DESCRIBE, topic))
+                        .orElse(true);
+    }
+
+    /**
+     * The topic that the table is bound to, if that topic no longer refers to it. The name is empty if it is unknown: the metadata may be
+     * damaged, and an operator must still be able to drop the table.
+     */
+    private Optional<String> formerTopic(Action action, TableIdentifier table) {
+        if (permissions.allowsOnAllTopics(action)) {
+            return Optional.empty();
+        }
+        try {
+            Stored stored = stored(table);
+            return stored.owners.isEmpty()
+                    ? stored.binding
+                            .map(this::currentName)
+                            .or(() -> withoutSuffix(table)
+                                    .flatMap(main -> stored(main).binding)
+                                    .map(this::currentName))
+                    : Optional.empty();
+        } catch (RuntimeException e) {
+            if (action == Action.DESCRIBE || (action == Action.DELETE && permissions.isOperator())) {
+                return Optional.of("");
+            }
+            throw e;
+        }
+    }
+
+    /** An undeleted topic can have another name. */
+    private String currentName(TopicBinding binding) {
+        return permissions.topics().stream()
+                .filter(topic -> topic.topicId().equals(binding.topicId()))
+                .map(TopicTable::topic)
+                .findFirst()
+                .orElse(binding.topic());
     }
 
     /** Changing a table's binding changes who can access it, so only an operator may. */
@@ -64,16 +143,25 @@ final class TableAuthorization {
                 .filter(snapshot -> base.snapshot(snapshot.snapshotId()) == null)
                 .map(snapshot -> TopicBinding.in(snapshot.summary()).map(TopicBinding::topicId))
                 .anyMatch(id -> id.isPresent() && !id.equals(before.map(TopicBinding::topicId)));
-        if (!isSame || hasForeignSnapshot) {
+        if (!isSame || hasForeignSnapshot || (!next.location().equals(base.location()) && takesTopicFiles(next))) {
             permissions.requireOperator();
         }
     }
 
     /** The same for a new table: a rebuild takes the IDs of topics from their tables. */
     void requireForBinding(TableMetadata created) {
-        if (TopicBinding.of(created).isPresent()) {
+        if (TopicBinding.of(created).isPresent() || takesTopicFiles(created)) {
             permissions.requireOperator();
         }
+    }
+
+    /** A table can read and delete all files in its directory, including those that a topic's dropped table has left there. */
+    private boolean takesTopicFiles(TableMetadata table) {
+        TableLocations locations = warehouse.locations();
+        return !permissions.isOperator()
+                && locations.droppedTablesAt(table.location()).stream()
+                        .map(file -> TableMetadataParser.read(locations.files().orElseThrow(), file))
+                        .anyMatch(dropped -> TopicBinding.of(dropped).isPresent());
     }
 
     private static Action onTopic(Action action) {
@@ -101,11 +189,9 @@ final class TableAuthorization {
     }
 
     private Optional<TopicTable> owner(TableIdentifier table, List<TopicTable> candidates) {
-        Optional<TableMetadata> metadata = load(table);
-        if (metadata.isPresent() && !TopicBinding.isUnclaimed(metadata.get())) {
-            return candidates.stream()
-                    .filter(topic -> new TopicBinding(topic.topic(), topic.topicId()).owns(metadata.get()))
-                    .findFirst();
+        Stored stored = stored(table);
+        if (!stored.isFree) {
+            return candidates.stream().filter(stored.owners::contains).findFirst();
         }
         return main(table).flatMap(main -> owner(main, topicsNaming(main))).or(() -> firstInLine(topicsNaming(table)));
     }
@@ -135,18 +221,32 @@ final class TableAuthorization {
     }
 
     private Optional<TableIdentifier> main(TableIdentifier table) {
+        return withoutSuffix(table).filter(main -> !topicsNaming(main).isEmpty());
+    }
+
+    /** The table whose dead letters would have this name. */
+    private static Optional<TableIdentifier> withoutSuffix(TableIdentifier table) {
         int length = table.name().length() - TableName.DEAD_LETTERS.length();
         return length > 0 && table.name().endsWith(TableName.DEAD_LETTERS)
                 ? Optional.of(TableIdentifier.of(table.namespace(), table.name().substring(0, length)))
-                        .filter(main -> !topicsNaming(main).isEmpty())
                 : Optional.empty();
     }
 
-    private Optional<TableMetadata> load(TableIdentifier table) {
+    private Stored stored(TableIdentifier table) {
+        return loaded.computeIfAbsent(table, this::load);
+    }
+
+    private Stored load(TableIdentifier table) {
         try {
-            return Optional.of(TopicBinding.metadata(warehouse.load(table)));
+            TableMetadata metadata = TopicBinding.metadata(warehouse.load(table));
+            return new Stored(
+                    TopicBinding.isUnclaimed(metadata),
+                    candidates(table).stream()
+                            .filter(topic -> new TopicBinding(topic.topic(), topic.topicId()).owns(metadata))
+                            .toList(),
+                    TopicBinding.of(metadata));
         } catch (NoSuchTableException e) {
-            return Optional.empty();
+            return new Stored(true, candidates(table), Optional.empty());
         }
     }
 }

@@ -51,8 +51,8 @@ final class TableEndpoints {
         ListTablesResponse page = CatalogHandlers.listTables(catalog, namespace, pageToken, pageSize);
         return ListTablesResponse.builder()
                 .addAll(page.identifiers().stream()
-                        .filter(authorization::isVisible)
                         .filter(forwarding::isListed)
+                        .filter(authorization::isVisible)
                         .toList())
                 .nextPageToken(page.nextPageToken())
                 .build();
@@ -161,7 +161,7 @@ final class TableEndpoints {
 
     void rename(RenameTableRequest request) {
         authorization.require(Action.DELETE, CatalogLimits.addressable(request.source()));
-        authorization.require(Action.READ, request.source()); // the ACLs of the new name apply afterward
+        authorization.require(Action.READ, request.source()); // the ACLs of the new name may allow it afterward
         authorization.require(Action.CREATE, CatalogLimits.addressable(request.destination()));
         CatalogLimits.requireNewName(request.destination().name());
         forwarding.requireToRename(request.source(), request.destination());

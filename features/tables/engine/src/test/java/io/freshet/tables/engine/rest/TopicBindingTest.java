@@ -20,6 +20,8 @@ import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.ColumnFormat;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -107,6 +109,125 @@ class TopicBindingTest {
         assertNoAccess(new TestPermissions(List.of(again), "payments"::equals, false), again, PAYMENTS);
     }
 
+    /** Like a wildcard ALLOW with a DENY for one topic. */
+    private static TestPermissions allBut(String denied, TopicTable... topics) {
+        return new TestPermissions(List.of(topics), topic -> !topic.equals(denied), false);
+    }
+
+    private static String rename(String from, String to) {
+        return "{'source': {'namespace': ['topics'], 'name': '" + from + "'},"
+                + " 'destination': {'namespace': ['topics'], 'name': '" + to + "'}}";
+    }
+
+    private void assertDenied(TestPermissions caller, String table) {
+        for (CatalogOperation operation :
+                List.of(LOAD_TABLE, CatalogOperation.TABLE_EXISTS, UPDATE_TABLE, DROP_TABLE)) {
+            assertThat(catalog.send(caller, operation, table, commit("")).status())
+                    .as("%s %s with %s", operation, table, caller.topics())
+                    .isEqualTo(403);
+        }
+        assertThat(catalog.send(caller, CatalogOperation.RENAME_TABLE, "", rename(table, "mine"))
+                        .status())
+                .isEqualTo(403);
+        TestPermissions operator = new TestPermissions(caller.topics(), caller.allowed(), true);
+        assertThat(catalog.send(operator, CatalogOperation.SIGN_REQUEST, table, "{}")
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void tablesKeepTheAclsOfATopicThatNoLongerRefersToThem() {
+        publish(BOBS, PAYMENTS).newAppend().commit();
+        Tables.letters(catalog.warehouse.forTopic(BOBS), PAYMENTS).openOrCreate();
+
+        for (TestPermissions caller : List.of(
+                allBut("payments"), // disabled, deleted, or lost in a restore
+                allBut("payments", new TopicTable("payments", "id-1", Map.of("table.name", "other"))),
+                allBut("payments", new TopicTable("payments", "id-1", Map.of("table.namespace", "other"))),
+                allBut("payments", new TopicTable("payments", "id-9", Map.of())),
+                allBut("undeleted", new TopicTable("undeleted", "id-1", Map.of())))) {
+            assertDenied(caller, "payments");
+            assertDenied(caller, "payments__dlq");
+            assertThat(catalog.send(caller, LIST_TABLES, "", "").json()).doesNotContain("payments");
+        }
+        assertDenied(allBut("payments", ALICES), "payments");
+        assertDenied(allBut("topics.payments"), "payments");
+
+        assertThat(catalog.send(allBut("other"), LIST_TABLES, "", "").json())
+                .contains("\"payments\"", "\"payments__dlq\"");
+        assertThat(catalog.send(allBut("other"), DROP_TABLE, "payments", "").status())
+                .isEqualTo(204);
+    }
+
+    @Test
+    void aTableKeepsTheAclsOfItsTopicUnderAnotherNameUntilAnOperatorUnbindsIt() {
+        String file = TopicBinding.metadata(publish(BOBS, PAYMENTS)).metadataFileLocation();
+        TestPermissions denied = allBut("payments", BOBS);
+
+        catalog.send(CatalogOperation.RENAME_TABLE, "", rename("payments", "renamed"));
+        assertDenied(denied, "renamed");
+        assertThat(catalog.send(denied, LOAD_TABLE, "renamed", "").json()).doesNotContain("payments");
+
+        catalog.send(DROP_TABLE, "renamed", "");
+        catalog.send(CatalogOperation.REGISTER_TABLE, "", "{'name': 'again', 'metadata-location': '" + file + "'}");
+        assertDenied(denied, "again");
+
+        String unbind = commit("{'action': 'remove-properties', 'removals': ['freshet.topic-id']}");
+        assertThat(catalog.send(allBut("other"), UPDATE_TABLE, "again", unbind).status())
+                .isEqualTo(403);
+        String rebind = commit("{'action': 'set-properties', 'updates': {'freshet.topic': 'public'}}");
+        assertThat(catalog.send(allBut("other"), UPDATE_TABLE, "again", rebind).status())
+                .isEqualTo(403);
+        catalog.send(UPDATE_TABLE, "again", unbind);
+        assertThat(catalog.send(denied, LOAD_TABLE, "again", "").status()).isEqualTo(200);
+    }
+
+    private int createAt(TestPermissions caller, String location) {
+        String body = "{'name': 'mine', 'location': '" + location + "', 'schema': " + SCHEMA + "}";
+        return catalog.send(caller, CREATE_TABLE, "", body).status();
+    }
+
+    @Test
+    void onlyAnOperatorPlacesATableOverTheFilesOfATopicsDroppedTable() {
+        String location = publish(BOBS, PAYMENTS).location();
+        catalog.send(DROP_TABLE, "payments", "");
+        TestPermissions denied = allBut("payments");
+
+        for (String overlapping : List.of(location, location + "/data", location.replaceFirst("/[^/]*$", ""))) {
+            assertThat(createAt(denied, overlapping)).as(overlapping).isEqualTo(403);
+        }
+        for (int i = 0; i < 2; i++) { // the files of other dropped tables are not protected
+            assertThat(createAt(denied, location + "-own")).isEqualTo(200);
+            catalog.send(DROP_TABLE, "mine", "");
+        }
+        assertThat(createAt(TestPermissions.ALL, location)).isEqualTo(200);
+    }
+
+    @Test
+    void disconnectedTablesOfEarlierReleasesKeepTheAclsOfTheirTopic() {
+        catalog.create("payments")
+                .newAppend()
+                .set(TopicBinding.TOPIC, "payments")
+                .set(TopicBinding.TOPIC_ID, "id-1")
+                .commit();
+        catalog.create("payments__dlq");
+
+        assertDenied(allBut("payments"), "payments");
+        assertDenied(allBut("payments"), "payments__dlq");
+    }
+
+    @Test
+    void onlyAnOperatorSeesAndDropsATableWhoseTopicCannotBeDetermined() throws IOException {
+        String file = TopicBinding.metadata(publish(BOBS, PAYMENTS)).metadataFileLocation();
+        Files.delete(catalog.oldFile(file));
+
+        assertThat(catalog.send(allBut("payments"), LIST_TABLES, "", "").json()).contains("\"identifiers\":[]");
+        assertThat(catalog.send(allBut("payments"), DROP_TABLE, "payments", "").status())
+                .isNotEqualTo(204);
+        assertThat(catalog.send(LIST_TABLES, "", "").json()).contains("payments");
+        assertThat(catalog.send(DROP_TABLE, "payments", "").status()).isEqualTo(204);
+    }
+
     @Test
     void theBindingFollowsARenamedTable() {
         publish(BOBS, TableName.parse("topics.before"));
@@ -119,8 +240,7 @@ class TopicBindingTest {
     @Test
     void renamingDoesNotGiveAccessToATableThatTheCallerCannotRead() {
         publish(BOBS, PAYMENTS);
-        String rename = "{'source': {'namespace': ['topics'], 'name': 'payments'},"
-                + " 'destination': {'namespace': ['topics'], 'name': 'mine'}}";
+        String rename = rename("payments", "mine");
         assertThat(catalog.send(new WithoutRead(List.of(BOBS)), CatalogOperation.RENAME_TABLE, "", rename)
                         .status())
                 .isEqualTo(403);
@@ -142,6 +262,11 @@ class TopicBindingTest {
         @Override
         public void require(Action action, String topic) {
             new TestPermissions(topics, name -> allows(action, name), false).require(action, topic);
+        }
+
+        @Override
+        public boolean isOperator() {
+            return false;
         }
 
         @Override
