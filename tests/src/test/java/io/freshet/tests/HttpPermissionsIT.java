@@ -277,7 +277,7 @@ class HttpPermissionsIT {
                                 url))))
                 .all()
                 .get(60, TimeUnit.SECONDS);
-        String withSchemaId = "{\"value\": {\"text\": \"v\", \"schemaId\": 1}}";
+        String withSchemaId = "{\"key\": {\"text\": \"k\", \"schemaId\": 1}, \"value\": {\"text\": \"v\"}}";
         assertThat(as("admin")
                         .send("POST", "/api/topics/guarded/records", withSchemaId)
                         .statusCode())

@@ -144,13 +144,15 @@ final class ConsoleFeature implements Feature {
                 ? Optional.empty()
                 : AllowedRegistries.of(context.config().kafka()).rejection(registry);
         SchemaSource source = SchemaSource.of(registry, TopicRegistry.of(context, topic));
+        boolean hasValueIds =
+                settings.getOrDefault(TableKeys.SCHEMA_SUBJECT, "").isBlank();
         if (rejection.isPresent()) {
             Supplier<RecordTexts> rejected = () -> {
                 throw new FreshetException(ErrorKind.DENIED, rejection.get());
             };
-            return new Payloads(topic, source, rejected, false);
+            return new Payloads(topic, source, rejected, hasValueIds, false);
         }
-        return new Payloads(topic, source, RecordTexts::load, false);
+        return new Payloads(topic, source, RecordTexts::load, hasValueIds, false);
     }
 
     @Override

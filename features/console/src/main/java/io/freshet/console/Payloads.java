@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param registry the schema registry of the topic
  * @param texts reads by its schemas; asked for when the first such value comes
+ * @param hasValueIds false if values have no schema ID, even if their first bytes look like one
  * @param isRaw shows all bytes as they are, to be sent again
  */
-public record Payloads(String topic, SchemaSource registry, Supplier<RecordTexts> texts, boolean isRaw) {
+public record Payloads(
+        String topic, SchemaSource registry, Supplier<RecordTexts> texts, boolean hasValueIds, boolean isRaw) {
 
     /** A larger key or value is shown without schema decoding. */
     private static final int MAX_DECODED_BYTES = 1 << 20;
@@ -37,7 +39,7 @@ public record Payloads(String topic, SchemaSource registry, Supplier<RecordTexts
 
     /** The same without schema decoding. */
     Payloads raw() {
-        return new Payloads(topic, registry, texts, true);
+        return new Payloads(topic, registry, texts, hasValueIds, true);
     }
 
     /** The same for a search that has no time left to query the registry or to decode. */
@@ -49,6 +51,7 @@ public record Payloads(String topic, SchemaSource registry, Supplier<RecordTexts
                     throw new FreshetException(
                             ErrorKind.UNAVAILABLE, "The request ran out of time; open the record to decode it");
                 },
+                hasValueIds,
                 isRaw);
     }
 
@@ -57,7 +60,11 @@ public record Payloads(String topic, SchemaSource registry, Supplier<RecordTexts
     }
 
     Bytes value(ScannedRecord record, int maxBytes) {
-        return read(record.value(), "-value", record.lastHeader(SchemaId.VALUE_HEADER), maxBytes);
+        Prefix value = record.value();
+        if (value != null && !hasValueIds) {
+            return plain(ByteBuffer.wrap(value.bytes()), value, -1, null, maxBytes);
+        }
+        return read(value, "-value", record.lastHeader(SchemaId.VALUE_HEADER), maxBytes);
     }
 
     Bytes header(@Nullable Prefix value, int maxBytes) {

@@ -51,6 +51,7 @@ class RecordSearchTest {
             () -> {
                 throw new FreshetException(ErrorKind.INVALID, "The schema registry has no schema with ID 42");
             },
+            true,
             false);
 
     private final AtomicBoolean isLeased = new AtomicBoolean(true);
@@ -247,10 +248,15 @@ class RecordSearchTest {
                 whole(SchemaId.VALUE_HEADER.getBytes(StandardCharsets.UTF_8)), whole(new byte[] {0, 0, 0, 0, 9}));
         ScannedRecord record = new ScannedRecord(0, 0, null, whole(new byte[] {6}), List.of(header), 0);
 
-        assertThat(new Payloads("orders", new SchemaSource.External("http://registry"), () -> echo, false)
+        assertThat(new Payloads("orders", new SchemaSource.External("http://registry"), () -> echo, true, false)
                         .value(record, 100))
                 .isEqualTo(new RecordRows.Bytes(
                         "orders-value[0, 0, 0, 0, 9, 6]", true, false, 1, -1, "AVRO", null, "Bg=="));
+
+        ScannedRecord withoutId = new ScannedRecord(0, 0, null, whole(new byte[] {0, 0, 0, 0, 2, 6}), List.of(), 0);
+        assertThat(new Payloads("orders", new SchemaSource.External("http://registry"), () -> echo, false, false)
+                        .value(withoutId, 100))
+                .isEqualTo(new RecordRows.Bytes("\0\0\0\0\2\6", true, false, 6, -1, null, null, null));
     }
 
     @Test

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * reader of the topic sees the result, so with ACLs the subjects of other topics are not readable. Thread-safe.
  */
 public record TopicRegistry(BuiltInRegistry registry, String topic, boolean hasAcls) implements RegistryTransport {
+    /** Of {@code /subjects/NAME/versions}. */
+    private static final int VERSIONS_SEGMENTS = 3;
+
     public static TopicRegistry of(FeatureContext context, String topic) {
         return new TopicRegistry(
                 BuiltInRegistry.of(context),
@@ -41,8 +44,8 @@ public record TopicRegistry(BuiltInRegistry registry, String topic, boolean hasA
             parameters.put(parameter.substring(0, equals), decode(parameter.substring(equals + 1)));
         }
         boolean isOfSubject = path.get(0).equals("subjects");
-        // The references of a readable schema are part of it.
-        boolean isReference = isOfSubject && parameters.containsKey("deleted");
+        // The references of a readable schema are part of it. So are the versions of a subject that can be listed.
+        boolean isReference = isOfSubject && path.size() > VERSIONS_SEGMENTS && parameters.containsKey("deleted");
         RegistryCaller caller = hasAcls && !isReference ? new Caller() : RegistryCaller.BROKER;
         RegistryService.Response response =
                 send(new RegistryService.Request("GET", path, parameters, "", caller), timeoutMs);

@@ -28,9 +28,8 @@ final class RegistryOptions {
     @Option(
             names = "--schema-subject",
             paramLabel = "SUBJECT",
-            description =
-                    "Decode all values with the latest schema of this subject; the values must not have a schema ID"
-                            + " prefix (default: each value starts with its schema ID).")
+            description = "Decode all values with the versions of this subject; the values must not have a schema ID"
+                    + " prefix (default: each value starts with its schema ID).")
     void subject(String text) {
         settings.put(RowSettings.SUBJECT, text);
     }

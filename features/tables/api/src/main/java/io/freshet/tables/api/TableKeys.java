@@ -34,6 +34,7 @@ public final class TableKeys {
     public static final String BROKERS = "table.brokers";
     public static final String PAUSE = "table.pause";
     public static final String SCHEMA_REGISTRY = "table.schema.registry";
+    public static final String SCHEMA_SUBJECT = "table.schema.subject";
 
     /** The value of {@link #SCHEMA_REGISTRY} that confirms a change from an external registry to the built-in one. */
     public static final String BUILT_IN_REGISTRY = "built-in";
@@ -145,11 +146,11 @@ public final class TableKeys {
                     "The URL of an external, Confluent-compatible schema registry. If empty, the built-in registry is"
                             + " used. To change a topic from a URL to the built-in registry, set built-in.")
             .define(
-                    "table.schema.subject",
+                    SCHEMA_SUBJECT,
                     STRING,
                     "",
                     LOW,
-                    "The subject whose latest schema is used for all record values. If empty, each record must start"
+                    "The subject whose versions decode record values that have no schema ID. If empty, each record must start"
                             + " with its own schema id.")
             .define(
                     SCHEMA_POLICY,

@@ -2,23 +2,32 @@
 package io.freshet.tables.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedOutputStream;
 import io.freshet.schemas.formats.client.TestRegistry;
+import io.freshet.tables.engine.batch.Round;
 import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.SchemaIds;
+import io.freshet.tables.engine.settings.RowSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.apache.iceberg.Table;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,7 +171,7 @@ class SchemasTest {
     }
 
     @Test
-    void valuesWithoutAnIdHaveTheLatestSchemaOfASubject() throws IOException {
+    void valuesWithoutAnIdAreDecodedWithTheVersionThatFits() throws IOException {
         String first = record(field("id", "\"int\""));
         String second = record(field("id", "\"int\""), field("who", "\"Person\""));
         registry.register("people", "AVRO", "{\"type\": \"enum\", \"name\": \"Person\", \"symbols\": [\"A\", \"B\"]}");
@@ -175,8 +184,45 @@ class SchemasTest {
             registry.register("orders", "AVRO", second);
             registry.refer("orders", "Person", "people");
             orders.topic.add(0, null, new byte[] {4, 2});
+            orders.topic.add(0, null, new byte[] {6});
             orders.publish(warehouse);
-            assertThat(orders.rows(warehouse)).containsExactly("0/0 [id=1]", "0/1 [id=2, who=B]");
+            assertThat(orders.rows(warehouse)).containsExactly("0/0 [id=1]", "0/1 [id=2, who=B]", "0/2 [id=3]");
+        }
+    }
+
+    @Test
+    void aValueWithoutAnIdThatVersionsDecodeDifferentlyIsADeadLetter() throws IOException {
+        registry.register("orders", "AVRO", record(field("a", "\"int\""), field("b", "\"int\"")));
+        registry.register("orders", "AVRO", record(field("b", "\"int\""), field("a", "\"int\"")));
+        PublishedTopic orders = topic("avro");
+        orders.settings.put("table.schema.subject", "orders");
+        orders.topic.add(0, null, new byte[] {2, 4});
+        orders.topic.add(0, null, new byte[] {6, 6});
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            orders.publish(warehouse);
+            assertThat(orders.rows(warehouse)).containsExactly("0/1 [b=3, a=3]");
+            assertThat(orders.letters(warehouse))
+                    .singleElement()
+                    .asString()
+                    .contains("versions 1 and 2 of subject orders decode its field b differently", "new subject");
+        }
+    }
+
+    @Test
+    void aRoundIsNotCommittedIfANewVersionMayHaveWrittenItsValues() {
+        registry.register("orders", "AVRO", record(field("a", "\"int\""), field("b", "\"int\"")));
+        PublishedTopic orders = topic("avro");
+        orders.settings.put("table.schema.subject", "orders");
+        RowSettings settings = RowSettings.of(orders.settings);
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            Table table = orders.table(warehouse);
+            DeadLetters letters = new DeadLetters(Tables.letters(warehouse, PublishedTopic.NAME));
+            Round round = new Round(table, settings, Decoders.of(table, settings, () -> true), letters, "id", Map.of());
+            round.add(Collections.nCopies(10, new ConsumerRecord<>("orders", 0, 0, null, new byte[] {2, 4})));
+            registry.register("orders", "AVRO", record(field("b", "\"int\""), field("a", "\"int\"")));
+
+            assertThatThrownBy(round::finish).hasMessageContaining("got a new version");
+            round.discard();
         }
     }
 

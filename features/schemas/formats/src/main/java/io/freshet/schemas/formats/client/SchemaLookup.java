@@ -9,13 +9,18 @@ import io.freshet.schemas.api.SchemaId;
 import io.freshet.schemas.formats.RegisteredSchema;
 import io.freshet.schemas.formats.RegisteredSchema.Reference;
 import io.freshet.schemas.formats.SchemaErrors;
+import io.freshet.schemas.formats.client.SubjectVersions.Version;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,6 +32,9 @@ final class SchemaLookup {
 
     /** Of the responses for one schema and its references. */
     static final int MAX_TOTAL_BYTES = 8 << 20;
+
+    private static final int MAX_VERSIONS = 1_000;
+    private static final long MAX_SUBJECT_CHARACTERS = 16 << 20;
 
     /** The successful requests of one lookup may together take this many timeouts. */
     private static final int TIMEOUTS_PER_LOOKUP = 3;
@@ -128,11 +136,42 @@ final class SchemaLookup {
                 .toList();
     }
 
-    RegisteredSchema latest(String subject) {
-        JsonNode schema = get(versionPath(subject, "latest"), SchemaLookup::isSchema)
+    SubjectVersions versions(String subject, SubjectVersions known) {
+        JsonNode latest = get(versionPath(subject, "latest"), SchemaLookup::isSchema)
                 .orElseThrow(
                         () -> SchemaErrors.because("The schema registry has no version latest of subject " + subject));
-        return resolve(schema, Subjects.context(schema.path("subject").asText(subject)));
+        int latestNumber = latest.path("version").asInt();
+        int latestId = latest.path("id").asInt();
+        NavigableSet<Integer> numbers = new TreeSet<>(Comparator.reverseOrder());
+        numbers.add(latestNumber);
+        get("/subjects/" + Subjects.escape(subject) + "/versions?deleted=true", JsonNode::isArray)
+                .ifPresent(listed -> listed.forEach(number -> numbers.add(number.asInt())));
+        List<Integer> knownNumbers =
+                known.newestFirst().stream().map(Version::number).toList();
+        if (latestNumber == known.latest()
+                && latestId == known.latestId()
+                && knownNumbers.equals(List.copyOf(numbers))) {
+            return known;
+        }
+        List<Version> versions = new ArrayList<>();
+        long characters = 0;
+        for (int number : numbers) {
+            SchemaLookup own = new SchemaLookup(requests);
+            Optional<JsonNode> found = number == latestNumber
+                    ? Optional.of(latest)
+                    : own.get(versionPath(subject, Integer.toString(number)) + "?deleted=true", SchemaLookup::isSchema);
+            if (found.isPresent()) {
+                String context = Subjects.context(found.get().path("subject").asText(subject));
+                RegisteredSchema schema = own.resolve(found.get(), context);
+                versions.add(new Version(number, schema));
+                characters += schema.length();
+            }
+            if (characters > MAX_SUBJECT_CHARACTERS || numbers.size() > MAX_VERSIONS) {
+                throw SchemaErrors.because("The subject " + subject + " has more than " + MAX_VERSIONS + " versions or "
+                        + MAX_SUBJECT_CHARACTERS + " characters; register the versions in use under a new subject");
+            }
+        }
+        return new SubjectVersions(latestNumber, latestId, List.copyOf(versions));
     }
 
     boolean isRegisteredUnder(SchemaId id, String subject) {

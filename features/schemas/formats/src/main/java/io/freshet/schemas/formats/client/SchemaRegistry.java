@@ -59,8 +59,12 @@ public final class SchemaRegistry {
         return new SchemaLookup(requests).isRegisteredUnder(id, subject);
     }
 
-    /** The latest schema of {@code subject}; INVALID if there is none, or if it exceeds a limit. */
-    public RegisteredSchema latest(String subject) {
-        return new SchemaLookup(requests).latest(subject);
+    /**
+     * INVALID if {@code subject} has no version that is not deleted, or if the versions exceed a limit.
+     *
+     * @param known an earlier result, which is returned after two requests if the subject has not changed
+     */
+    public SubjectVersions versions(String subject, SubjectVersions known) {
+        return new SchemaLookup(requests).versions(subject, known);
     }
 }

@@ -98,8 +98,7 @@ public final class ProtobufMessages {
         return field.isExtension() ? field.getFullName().replace('.', '_') : field.getName();
     }
 
-    @Nullable
-    FieldDescriptor field(Descriptor message, int number) {
+    public @Nullable FieldDescriptor field(Descriptor message, int number) {
         FieldDescriptor field = message.findFieldByNumber(number);
         if (field != null) {
             return field;

@@ -3,6 +3,7 @@ package io.freshet.schemas.formats.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -57,9 +58,20 @@ public final class TestRegistry implements AutoCloseable {
                 "/schemas/ids/" + lastId + "/versions",
                 JSON.createArrayNode()
                         .add(JSON.createObjectNode().put("subject", subject).put("version", 1)));
-        responses.put("/subjects/" + subject + "/versions/latest", response);
-        responses.put("/subjects/" + subject + "/versions/1", response);
+        String path = "/subjects/" + subject + "/versions";
+        ArrayNode numbers =
+                (ArrayNode) responses.computeIfAbsent(path + "?deleted=true", ignored -> JSON.createArrayNode());
+        response.put("version", numbers.size() + 1);
+        numbers.add(numbers.size() + 1);
+        responses.put(path + "/latest", response);
+        responses.put(path + "/" + numbers.size(), response);
         return lastId;
+    }
+
+    /** Soft-deletes a version that is not the latest. */
+    public synchronized void delete(String subject, int version) {
+        String path = "/subjects/" + subject + "/versions/" + version;
+        responses.put(path + "?deleted=true", Objects.requireNonNull(responses.remove(path)));
     }
 
     /** Also makes the schema with this ID available by a GUID. */

@@ -12,7 +12,6 @@ import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.SchemaIds;
-import io.freshet.tables.engine.formats.SeenSchemas;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.settings.BadRecords;
 import io.freshet.tables.engine.settings.Envelope;
@@ -66,7 +65,7 @@ public final class Round {
     private final Map<Integer, Long> unread = new HashMap<>();
 
     private String firstReason = "";
-    private final SeenSchemas seenSchemas;
+    private final Decoders decoders;
     private long oldestTimestampMs = Long.MAX_VALUE;
 
     /** What one partition adds. */
@@ -96,7 +95,7 @@ public final class Round {
                 && TypeMapping.of(table) != TypeMapping.V1;
         isUpsert = settings.mode() == TableMode.upsert;
         batch = new RowBatch(table, settings, decoders, commitId, from);
-        seenSchemas = decoders.seen();
+        this.decoders = decoders;
         trials = () -> new Trial(table, settings, decoders);
     }
 
@@ -301,7 +300,7 @@ public final class Round {
 
     /** Of the records that were decoded since the previous call. */
     public SchemaIds takeSchemaIds() {
-        return seenSchemas.take();
+        return decoders.seen().take();
     }
 
     /** Why the first dead letter did not fit; empty if there is none. */
@@ -331,8 +330,11 @@ public final class Round {
         return Optional.ofNullable(letters).map(DeadLetterFile::finish);
     }
 
-    /** Ends the files of rows. */
+    /** Ends the files of rows. UNAVAILABLE if the records must be read again. */
     public TableChange finish() {
+        if (deadLetters != null) {
+            decoders.confirmation().run();
+        }
         batch.columns().ifPresent(change -> requireStorable(change.after()));
         List<DataFile> rows = batch.finishRows();
         return new TableChange(batch.columns(), rows, batch.finishDeletes(), List.of()).with(batch.effects());

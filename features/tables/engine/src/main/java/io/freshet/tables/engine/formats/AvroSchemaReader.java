@@ -46,6 +46,11 @@ final class AvroSchemaReader implements SchemaReader {
     }
 
     @Override
+    public Encoding encoding(RegisteredSchema schema, TypeMapping mapping) {
+        return AvroEncoding.of(AvroSchemas.parse(schema), decoder(schema, mapping));
+    }
+
+    @Override
     public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
         AvroColumns columns = new AvroColumns(mapping);
         AvroColumns.Node root = columns.root(AvroSchemas.parse(schema));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.formats;
 
+import io.freshet.common.runtime.Clock;
 import io.freshet.schemas.formats.client.RegistryWaits;
 import io.freshet.schemas.formats.client.SchemaRegistry;
 import io.freshet.tables.engine.catalog.TopicBinding;
@@ -14,11 +15,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
-/** How keys and values of one table are read. Schemas that were seen stay known. Used by one thread. */
-public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
+/**
+ * How keys and values of one table are read. Schemas that were seen stay known. Used by one thread.
+ *
+ * @param confirmation to run before decoded records are committed; fails with UNAVAILABLE if they must be decoded again
+ */
+public record Decoders(Decoder keys, Decoder values, SeenSchemas seen, Runnable confirmation) {
     /** For decoders that use no registry. */
     public Decoders(Decoder keys, Decoder values) {
-        this(keys, values, new SeenSchemas());
+        this(keys, values, new SeenSchemas(), () -> {});
     }
 
     /** For a table that has been published to, and therefore records its topic. */
@@ -36,11 +41,12 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
         Optional<String> subject = settings.registry().subject();
         Supplier<SchemaRegistry> registry = () -> settings.registry().client(topic, waits);
         SeenSchemas seen = new SeenSchemas();
-        Decoder keys = of(layout.key(), registry, Part.keys(topic), table, seen);
-        Decoder values = of(layout.value(), registry, Part.values(topic, subject), table, seen);
+        Decoder keys = of(layout.key(), registry, Part.keys(topic), Optional.empty(), table, seen);
+        Decoder values = of(layout.value(), registry, Part.values(topic), subject, table, seen);
+        Runnable confirmation = values instanceof SubjectDecoder withoutIds ? withoutIds::confirm : () -> {};
         Envelope envelope = settings.envelope();
         if (envelope == Envelope.none) {
-            return new Decoders(keys, values, seen);
+            return new Decoders(keys, values, seen, confirmation);
         }
         // Debezium tables of the first mapping have columns that were inferred from the payload.
         boolean usesSchemas = mapping != TypeMapping.V1 || envelope != Envelope.debezium;
@@ -53,24 +59,35 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
                     case debezium_unwrapped -> new DebeziumUnwrappedDecoder(payloads, isUpsert);
                     case connect, none -> payloads;
                 },
-                seen);
+                seen,
+                confirmation);
     }
 
     private static Decoder withConnectSchemas(Decoder decoder, boolean usesSchemas) {
         return decoder instanceof JsonDecoder json ? new ConnectJsonDecoder(json, usesSchemas) : decoder;
     }
 
+    /** @param subject of data that has no schema ID */
     private static Decoder of(
-            ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, Table table, SeenSchemas seen) {
+            ColumnFormat format,
+            Supplier<SchemaRegistry> registry,
+            Part part,
+            Optional<String> subject,
+            Table table,
+            SeenSchemas seen) {
         return switch (format) {
             case raw, string -> new PlainDecoder(format);
             case json -> new JsonDecoder();
             case avro, protobuf, jsonschema -> {
-                SchemaReader reader = SchemaReaders.of(format, !part.isLatest(), part.isKey());
-                if (format == ColumnFormat.protobuf && part.isLatest()) {
+                SchemaReader reader = SchemaReaders.of(format, subject.isEmpty(), part.isKey());
+                TypeMapping mapping = TypeMapping.of(table);
+                if (subject.isEmpty()) {
+                    yield new RegistryDecoder(registry.get(), reader, part, mapping, seen);
+                }
+                if (format == ColumnFormat.protobuf) {
                     reader = new FirstMessageCheck(reader, table);
                 }
-                yield new RegistryDecoder(registry.get(), reader, part, TypeMapping.of(table), seen);
+                yield new SubjectDecoder(registry.get(), reader, subject.get(), mapping, Clock.system());
             }
         };
     }

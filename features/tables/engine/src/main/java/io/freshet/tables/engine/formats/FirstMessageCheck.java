@@ -10,6 +10,7 @@ import io.freshet.tables.engine.columns.ValueSchema;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
 import org.apache.iceberg.Table;
 
 /**
- * Protobuf values without an ID are decoded as the first message of the latest schema. This rejects a schema that has another message
+ * Protobuf values without an ID are decoded as the first message of a schema. This rejects a schema that has another message
  * above the one that fills the table, because the values would be decoded as that other message.
  */
 record FirstMessageCheck(SchemaReader reader, Table table) implements SchemaReader {
@@ -35,11 +36,28 @@ record FirstMessageCheck(SchemaReader reader, Table table) implements SchemaRead
     }
 
     @Override
+    public Encoding encoding(RegisteredSchema schema, TypeMapping mapping) {
+        return reader.encoding(checked(schema), mapping);
+    }
+
+    @Override
+    public boolean mayHaveWritten(RegisteredSchema schema) {
+        return reader.mayHaveWritten(schema) && problem(schema).isEmpty();
+    }
+
+    @Override
     public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
         return reader.schemas(checked(schema), mapping);
     }
 
     private RegisteredSchema checked(RegisteredSchema schema) {
+        problem(schema).ifPresent(reason -> {
+            throw RecordErrors.because(reason);
+        });
+        return schema;
+    }
+
+    private Optional<String> problem(RegisteredSchema schema) {
         Map<Integer, Set<String>> keys = ColumnAliases.of(table).byColumn();
         Set<String> known = new HashSet<>();
         table.schema().columns().stream()
@@ -53,10 +71,10 @@ record FirstMessageCheck(SchemaReader reader, Table table) implements SchemaRead
                 .findFirst()
                 .orElse(null);
         if (used != null && used.getIndex() > 0) {
-            throw RecordErrors.because("The table has rows of the message " + used.getName()
+            return Optional.of("The table has rows of the message " + used.getName()
                     + ", but with table.schema.subject, values are decoded as the first message, which is "
                     + messages.get(0).getName() + "; register a version that declares " + used.getName() + " first");
         }
-        return schema;
+        return Optional.empty();
     }
 }

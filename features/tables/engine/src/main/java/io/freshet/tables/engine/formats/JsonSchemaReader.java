@@ -30,6 +30,11 @@ final class JsonSchemaReader implements SchemaReader {
     }
 
     @Override
+    public Encoding encoding(RegisteredSchema schema, TypeMapping mapping) {
+        return JsonSchemaEncoding.of(schema, decoder(schema, mapping));
+    }
+
+    @Override
     public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
         Map<Integer, Source> sources = new HashMap<>();
         JsonSchemaColumn root = root(schema, mapping, sources);

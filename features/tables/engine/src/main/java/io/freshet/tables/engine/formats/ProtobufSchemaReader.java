@@ -67,6 +67,14 @@ final class ProtobufSchemaReader implements SchemaReader {
         };
     }
 
+    @Override
+    public Encoding encoding(RegisteredSchema schema, TypeMapping mapping) {
+        ProtobufMessages messages = ProtobufMessages.of(schema, false);
+        Descriptor type = messages.find(new AvroInput(new byte[0]));
+        Mapped mapped = mapped(messages, type, mapping);
+        return new ProtobufEncoding(messages, type, isFromConnect(type, mapping), mapped::convert);
+    }
+
     /** A failure is cached too, so that a run of such records does not build the columns each time. */
     private MessageDecoder decoderOrFailure(ProtobufMessages messages, Descriptor type, TypeMapping mapping) {
         try {
@@ -99,7 +107,18 @@ final class ProtobufSchemaReader implements SchemaReader {
     }
 
     /** @param namesType whether decoded values have the name of their message */
-    private record Mapped(ProtobufColumn root, ValueSchema schema, boolean namesType) {}
+    private record Mapped(ProtobufColumn root, ValueSchema schema, boolean namesType) {
+        DecodedValue convert(Message message) {
+            Object value = root.read(message, new Counter());
+            if (namesType) {
+                @SuppressWarnings("unchecked")
+                Map<String, Object> fields = (Map<String, Object>) Objects.requireNonNull(value);
+                fields.put(
+                        NumberedField.TYPE_KEY, message.getDescriptorForType().getFullName());
+            }
+            return DecodedValue.withSchema(value, schema);
+        }
+    }
 
     private Mapped mapped(ProtobufMessages messages, Descriptor type, TypeMapping mapping) {
         boolean isFromConnect = isFromConnect(type, mapping);
@@ -118,15 +137,8 @@ final class ProtobufSchemaReader implements SchemaReader {
         Mapped mapped = mapped(messages, type, mapping);
         return (bytes, start) -> {
             Counter parsed = new Counter();
-            Message message =
-                    ProtobufInput.parse(messages, type, bytes, start, (values, depth) -> parsed.add(values), true);
-            Object value = mapped.root.read(message, new Counter());
-            if (mapped.namesType) {
-                @SuppressWarnings("unchecked")
-                Map<String, Object> fields = (Map<String, Object>) Objects.requireNonNull(value);
-                fields.put(NumberedField.TYPE_KEY, type.getFullName());
-            }
-            return DecodedValue.withSchema(value, mapped.schema);
+            return mapped.convert(
+                    ProtobufInput.parse(messages, type, bytes, start, (values, depth) -> parsed.add(values), true));
         };
     }
 

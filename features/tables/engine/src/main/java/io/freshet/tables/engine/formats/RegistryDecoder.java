@@ -15,14 +15,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes keys or values that have the ID of their schema in front or in a header, or that all have the latest schema of one subject. */
+/** Decodes keys or values that have the ID of their schema in front or in a header. */
 final class RegistryDecoder implements Decoder {
     /** Bounds the memory of the cache, which starts again when it is full. */
     private static final long MAX_CACHED_CHARACTERS = 16 << 20;
@@ -42,21 +41,19 @@ final class RegistryDecoder implements Decoder {
     private final SeenSchemas seen;
     private final Map<SchemaId, Schema> byId = new HashMap<>();
     private long cachedCharacters;
-    private @Nullable Schema latest;
 
     /**
      * The keys or the values of a topic.
      *
      * @param header that may contain the schema ID
-     * @param isLatest whether the data has no ID, and uses the latest schema of {@code subject}
      */
-    record Part(String subject, String header, boolean isLatest) {
+    record Part(String subject, String header) {
         static Part keys(String topic) {
-            return new Part(topic + "-key", SchemaId.KEY_HEADER, false);
+            return new Part(topic + "-key", SchemaId.KEY_HEADER);
         }
 
-        static Part values(String topic, Optional<String> latestOf) {
-            return new Part(latestOf.orElse(topic + "-value"), SchemaId.VALUE_HEADER, latestOf.isPresent());
+        static Part values(String topic) {
+            return new Part(topic + "-value", SchemaId.VALUE_HEADER);
         }
 
         boolean isKey() {
@@ -102,22 +99,19 @@ final class RegistryDecoder implements Decoder {
 
     @Override
     public DecodedValue decode(byte[] bytes, Headers headers) {
-        Header header = part.isLatest ? null : headers.lastHeader(part.header);
+        Header header = headers.lastHeader(part.header);
         return decode(SchemaId.prefixed(header == null ? null : header.value(), bytes));
     }
 
     @Override
     public DecodedValue decode(byte[] bytes) {
-        if (part.isLatest) {
-            return decodeWithLatest(bytes);
-        }
         SchemaId id = SchemaId.at(ByteBuffer.wrap(bytes));
         if (id == null) {
             throw RecordErrors.because(SchemaId.MISSING);
         }
         Schema schema = cached(id);
         if (schema == null || (schema.registered == null && isDue(schema))) {
-            schema = fetch(() -> registry.byId(id, part.subject), null);
+            schema = fetch(id);
             cache(id, schema);
         }
         if (schema.registered != null) { // other IDs may be arbitrary bytes of the record
@@ -128,14 +122,7 @@ final class RegistryDecoder implements Decoder {
 
     @Override
     public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema) {
-        if (!schema.type().equals(reader.schemaType())) {
-            throw RecordErrors.because(wrongType(schema));
-        }
-        return reader.schemas(schema, mapping);
-    }
-
-    private String wrongType(RegisteredSchema schema) {
-        return "The schema has type " + schema.type() + ", not " + reader.schemaType();
+        return reader.schemas(reader.requireType(schema), mapping);
     }
 
     private @Nullable Schema cached(SchemaId id) {
@@ -160,53 +147,32 @@ final class RegistryDecoder implements Decoder {
         byId.put(id, schema);
     }
 
-    /** Protobuf and JSON still decode with an outdated schema, so it is refreshed by age as well as after a failure. */
-    private DecodedValue decodeWithLatest(byte[] bytes) {
-        Schema schema = latest;
-        if (schema != null && !isDue(schema)) {
-            try {
-                return schema.decode(bytes);
-            } catch (FreshetException e) {
-                if (e.kind() != ErrorKind.INVALID) {
-                    throw e;
-                }
-            }
-        }
-        Schema previous = schema;
-        schema = fetch(() -> registry.latest(part.subject), previous);
-        latest = schema;
-        return schema.decode(bytes);
-    }
-
     private boolean isDue(Schema schema) {
         return clock.nanoTime() - schema.fetchedNs >= RECHECK_NS;
     }
 
-    /** @param previous its decoder is kept if the schema has not changed */
-    private Schema fetch(Supplier<RegisteredSchema> lookup, @Nullable Schema previous) {
+    private Schema fetch(SchemaId id) {
         RegisteredSchema registered;
         try {
-            registered = lookup.get();
+            registered = registry.byId(id, part.subject);
         } catch (FreshetException e) {
             if (e.kind() != ErrorKind.INVALID) {
                 throw e;
             }
             return new Schema(null, null, String.valueOf(e.getMessage()), clock.nanoTime());
         }
-        if (previous != null && registered.equals(previous.registered)) {
-            return new Schema(registered, previous.decoder, previous.problem, clock.nanoTime());
-        }
-        String problem;
         try {
-            if (registered.type().equals(reader.schemaType())) {
-                return new Schema(registered, reader.decoder(registered, mapping), "", clock.nanoTime());
-            }
-            problem = wrongType(registered);
-        } catch (FreshetException e) {
-            problem = String.valueOf(e.getMessage());
+            Decoder decoder = reader.decoder(reader.requireType(registered), mapping);
+            return new Schema(registered, decoder, "", clock.nanoTime());
         } catch (RuntimeException | StackOverflowError e) {
-            problem = "The schema cannot be mapped to columns: " + e;
+            return new Schema(registered, null, problem(e), clock.nanoTime());
         }
-        return new Schema(registered, null, problem, clock.nanoTime());
+    }
+
+    /** Why a schema cannot be used, given the failure of its reader. */
+    static String problem(Throwable error) {
+        return error instanceof FreshetException
+                ? String.valueOf(error.getMessage())
+                : "The schema cannot be mapped to columns: " + error;
     }
 }

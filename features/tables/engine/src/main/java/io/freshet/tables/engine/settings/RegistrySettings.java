@@ -14,7 +14,7 @@ import java.util.function.Function;
  * Where schemas come from.
  *
  * @param address of an external registry
- * @param subject whose latest schema all values have; empty if each record has the ID of its own
+ * @param subject whose versions have written all values; empty if each record has the ID of its own
  * @param builtIn reaches the built-in registry for a topic; INVALID if the topic does not use it. Empty if there is no way to it
  */
 public record RegistrySettings(

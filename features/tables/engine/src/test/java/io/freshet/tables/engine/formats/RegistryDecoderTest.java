@@ -10,15 +10,11 @@ import io.freshet.schemas.api.RegistryAddress;
 import io.freshet.schemas.api.SchemaId;
 import io.freshet.schemas.formats.client.SchemaRegistry;
 import io.freshet.schemas.formats.client.TestRegistry;
-import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.formats.RegistryDecoder.Part;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.header.Headers;
@@ -47,7 +43,7 @@ class RegistryDecoderTest implements Clock {
     private Decoder decoder(ColumnFormat format, Part part) {
         return new RegistryDecoder(
                 new SchemaRegistry(RegistryAddress.parse(registry.url()), () -> true),
-                SchemaReaders.of(format, !part.isLatest(), part.isKey()),
+                SchemaReaders.of(format, true, part.isKey()),
                 part,
                 TypeMapping.V2,
                 new SeenSchemas());
@@ -85,8 +81,7 @@ class RegistryDecoderTest implements Clock {
         Headers secondMessage = new RecordHeaders().add(SchemaId.VALUE_HEADER, guid(guid, (byte) 2, (byte) 2));
         byte[] fieldSeven = {(7 << 3) | 2, 1, 'x'};
 
-        DecodedValue decoded = decoder(ColumnFormat.protobuf, Part.values("t", Optional.empty()))
-                .decode(fieldSeven, secondMessage);
+        DecodedValue decoded = decoder(ColumnFormat.protobuf, Part.values("t")).decode(fieldSeven, secondMessage);
 
         assertThat(decoded.value())
                 .isInstanceOfSatisfying(
@@ -96,7 +91,7 @@ class RegistryDecoderTest implements Clock {
 
     @Test
     void aMissingSchemaIsFoundOnceItIsRegistered() {
-        Decoder values = decoder(ColumnFormat.avro, Part.values("t", Optional.empty()));
+        Decoder values = decoder(ColumnFormat.avro, Part.values("t"));
         byte[] value = {0, 0, 0, 0, 1, 6};
         assertThatThrownBy(() -> values.decode(value)).hasMessageContaining("no schema with ID 1");
 
@@ -104,18 +99,6 @@ class RegistryDecoderTest implements Clock {
 
         await().ignoreExceptions()
                 .until(() -> Long.valueOf(3).equals(values.decode(value).value()));
-    }
-
-    @Test
-    void aNewerLatestSchemaReplacesOneThatStillDecodes() {
-        registry.register("s", "JSON", "{}");
-        Decoder values = decoder(ColumnFormat.jsonschema, Part.values("t", Optional.of("s")));
-        byte[] value = "{}".getBytes(StandardCharsets.UTF_8);
-        ValueSchema first = values.decode(value).schema();
-
-        registry.register("s", "JSON", "{\"properties\": {\"a\": {\"type\": \"string\"}}}");
-
-        await().until(() -> !Objects.equals(values.decode(value).schema(), first));
     }
 
     @Test
