@@ -60,6 +60,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final ExecutorService handshakes =
             Threads.pool("freshet-console-handshakes", 1, 2 * MAX_ACTIVE_CONNECTIONS);
 
+    private final ExecutorService streams = Threads.pool("freshet-console-streams", 1, 2 * MAX_ACTIVE_CONNECTIONS);
     private final Connections active = new Connections(MAX_ACTIVE_CONNECTIONS);
     private final ConnectionQueue queue;
     private final Channel listener;
@@ -89,7 +90,8 @@ public final class ConsoleServer implements AutoCloseable {
                 active,
                 new MemoryBudget(MAX_BODY_BYTES_TOGETHER),
                 new MemoryBudget(MAX_UNSENT_BYTES_TOGETHER),
-                new MemoryBudget(0)); // one response at a time
+                new MemoryBudget(0), // one response at a time
+                streams);
         HttpProtocol protocol = new HttpProtocol(shared, where.tls, handshakes);
         this.queue = new ConnectionQueue(MAX_OPEN_CONNECTIONS, active, routes, protocol, eventLoop.next());
         // Netty's default accept backlog is the maximum that the kernel allows.
@@ -200,6 +202,7 @@ public final class ConsoleServer implements AutoCloseable {
         eventLoop
                 .shutdownGracefully(0, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(2L * CLOSE_TIMEOUT_MS);
+        Threads.stop(streams, Duration.ofMillis(CLOSE_TIMEOUT_MS));
         Threads.stop(handshakes, Duration.ofMillis(CLOSE_TIMEOUT_MS));
     }
 

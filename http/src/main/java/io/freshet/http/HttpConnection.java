@@ -2,6 +2,7 @@
 package io.freshet.http;
 
 import io.freshet.http.WebGate.Decision;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,6 +50,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      * What all connections of a listener share.
      *
      * @param probeResponses used for the response to a probe or scraper if {@code responses} is exhausted
+     * @param streams produces the chunks of streamed bodies, and must be able to queue one for each active connection
      */
     record Shared(
             WebRoutes routes,
@@ -56,7 +59,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Connections connections,
             MemoryBudget bodies,
             MemoryBudget responses,
-            MemoryBudget probeResponses) {}
+            MemoryBudget probeResponses,
+            Executor streams) {}
 
     private enum Phase {
         HEAD,
@@ -284,19 +288,59 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         enter(Phase.RESPONSE);
         shared.connections.endRequest(this);
         boolean isKeptAlive = head.isKeptAlive() && isRequestComplete && shared.connections.keepAlive(this);
-        FullHttpResponse response = encode(webResponse, wasHandled, isKeptAlive);
-        Optional<MemoryBudget.Share> share = reserve(response.content().readableBytes());
-        if (share.isEmpty()) {
-            response.release();
-            response = encode(Rejections.tooManyResponses(head), wasHandled, isKeptAlive);
+        WebResponse response = complete(webResponse, wasHandled);
+        StreamedBody stream = ResponseWriter.streamOf(head, response);
+        boolean hasMemory = stream == null
+                ? trySend(response, isKeptAlive)
+                : tryStream(response, stream, isKeptAlive && head.acceptsChunks());
+        if (!hasMemory) {
+            trySend(complete(Rejections.tooManyResponses(head), wasHandled), isKeptAlive); // exempt from the budget
         }
-        after(SLOW_SECONDS, () -> {
-            share.ifPresent(MemoryBudget.Share::markSlow);
-            markSlow();
-        });
-        after(Math.max(TIMEOUT_SECONDS, response.content().readableBytes() / MIN_BYTES_PER_SECOND), this::abort);
-        context().writeAndFlush(response).addListener(written -> {
-            share.ifPresent(MemoryBudget.Share::release);
+    }
+
+    private WebResponse complete(WebResponse response, boolean wasHandled) {
+        return Rejections.withRetryAfter(shared.routes.converted(head.request(), response), head, wasHandled);
+    }
+
+    private boolean trySend(WebResponse webResponse, boolean isKeptAlive) {
+        FullHttpResponse response = ResponseWriter.response(head, webResponse, isKeptAlive);
+        int sizeBytes = response.content().readableBytes();
+        MemoryBudget.Share share = reserve(sizeBytes).orElse(null);
+        if (share == null) {
+            response.release();
+            return false;
+        }
+        after(SLOW_SECONDS, () -> markSlow(share));
+        after(responseTimeoutSeconds(sizeBytes), this::abort);
+        whenSent(context().writeAndFlush(response), share, isKeptAlive);
+        return true;
+    }
+
+    private boolean tryStream(WebResponse response, StreamedBody stream, boolean isKeptAlive) {
+        boolean isCompressed = ResponseWriter.takesGzip(head);
+        MemoryBudget.Share share =
+                reserve(BodyChunks.memoryBytes(stream, isCompressed)).orElse(null);
+        if (share == null) {
+            return false;
+        }
+        context().write(ResponseWriter.headOfStream(head, response, isKeptAlive));
+        ResponseStream sender = new ResponseStream(context(), new BodyChunks(stream, isCompressed), shared.streams);
+        whenSent(sender.start(() -> markSlow(share), this::abort), share, isKeptAlive);
+        return true;
+    }
+
+    static long responseTimeoutSeconds(long sizeBytes) {
+        return Math.max(TIMEOUT_SECONDS, sizeBytes / MIN_BYTES_PER_SECOND);
+    }
+
+    private void markSlow(MemoryBudget.Share response) {
+        response.markSlow();
+        markSlow();
+    }
+
+    private void whenSent(ChannelFuture sending, MemoryBudget.Share share, boolean isKeptAlive) {
+        sending.addListener(written -> {
+            share.release();
             if (!written.isSuccess()) {
                 abort();
             } else if (phase == Phase.RESPONSE) {
@@ -305,17 +349,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
-    private FullHttpResponse encode(WebResponse response, boolean wasHandled, boolean isKeptAlive) {
-        WebResponse converted = shared.routes.converted(head.request(), response);
-        return ResponseWriter.response(head, Rejections.withRetryAfter(converted, head, wasHandled), isKeptAlive);
-    }
-
-    private Optional<MemoryBudget.Share> reserve(int bytes) {
+    private Optional<MemoryBudget.Share> reserve(long bytes) {
         return reserve(shared.responses, bytes)
                 .or(() -> head.route().options().isProbe() ? reserve(shared.probeResponses, bytes) : Optional.empty());
     }
 
-    private Optional<MemoryBudget.Share> reserve(MemoryBudget budget, int bytes) {
+    private Optional<MemoryBudget.Share> reserve(MemoryBudget budget, long bytes) {
         MemoryBudget.Share share = budget.newShare(head.isAuthenticated(), this::abort);
         return share.growTo(bytes) ? Optional.of(share) : Optional.empty();
     }
@@ -366,7 +405,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /** Runs {@code action} unless the phase ends before. */
-    private void after(int seconds, Runnable action) {
+    private void after(long seconds, Runnable action) {
         if (phase != Phase.CLOSED) {
             timers.add(context().executor().schedule(action, seconds, TimeUnit.SECONDS));
         }

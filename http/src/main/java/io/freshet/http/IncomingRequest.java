@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
@@ -23,8 +24,15 @@ import java.util.concurrent.CompletableFuture;
  * @param bodyBytes the declared length of the body, or {@link #CHUNKED}
  * @param expectsContinue whether the client waits for permission to send the body
  * @param isKeptAlive whether the client wants to send more requests on the connection
+ * @param acceptsChunks false for HTTP/1.0
  */
-record IncomingRequest(WebRequest request, Route route, long bodyBytes, boolean expectsContinue, boolean isKeptAlive) {
+record IncomingRequest(
+        WebRequest request,
+        Route route,
+        long bodyBytes,
+        boolean expectsContinue,
+        boolean isKeptAlive,
+        boolean acceptsChunks) {
     /** If set on a channel, it replaces the client's address. */
     static final AttributeKey<InetAddress> CLIENT_HOST = AttributeKey.valueOf(IncomingRequest.class, "clientHost");
 
@@ -43,6 +51,7 @@ record IncomingRequest(WebRequest request, Route route, long bodyBytes, boolean 
                 new WebRequest(method, path, Map.of(), Map.of(), Map.of(), new byte[0], RemoteClient.local()),
                 Route.open("/*", ignored -> CompletableFuture.completedFuture(WebResponse.empty(400))),
                 0,
+                false,
                 false,
                 false);
     }
@@ -76,7 +85,8 @@ record IncomingRequest(WebRequest request, Route route, long bodyBytes, boolean 
                 match.route(),
                 HttpUtil.isTransferEncodingChunked(head) ? CHUNKED : HttpUtil.getContentLength(head, 0L),
                 HttpUtil.is100ContinueExpected(head),
-                HttpUtil.isKeepAlive(head));
+                HttpUtil.isKeepAlive(head),
+                !head.protocolVersion().equals(HttpVersion.HTTP_1_0));
     }
 
     /** With another transfer coding, the end of the body is unknown. */
@@ -97,7 +107,7 @@ record IncomingRequest(WebRequest request, Route route, long bodyBytes, boolean 
 
     /** The same head with the request that the gate has admitted. */
     IncomingRequest admittedAs(WebRequest admitted) {
-        return new IncomingRequest(admitted, route, bodyBytes, expectsContinue, isKeptAlive);
+        return new IncomingRequest(admitted, route, bodyBytes, expectsContinue, isKeptAlive, acceptsChunks);
     }
 
     int maxBodyBytes() {

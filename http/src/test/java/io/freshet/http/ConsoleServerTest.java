@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +92,23 @@ class ConsoleServerTest {
         assertThat(response.body()).contains("freshet_test_count_total 3.0");
         assertThat(response.headers().firstValue("Content-Type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain; version=0.0.4"));
+    }
+
+    @Test
+    void aLargeBodyIsCompressedInChunks() throws Exception {
+        String text = IntStream.range(0, 200_000).mapToObj(Integer::toString).collect(Collectors.joining("\n"));
+        try (ConsoleServer large = start(0, () -> text)) {
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + large.boundPort() + "/metrics"))
+                    .header("Accept-Encoding", "gzip")
+                    .build();
+            HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+
+            assertThat(response.headers().firstValue("Transfer-Encoding")).contains("chunked");
+            try (InputStream body = new GZIPInputStream(response.body())) {
+                assertThat(body.readAllBytes()).isEqualTo(text.getBytes(StandardCharsets.UTF_8));
+            }
+        }
     }
 
     @Test

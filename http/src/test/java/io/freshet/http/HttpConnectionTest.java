@@ -13,6 +13,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ class HttpConnectionTest {
     private static final int LARGE = 60_000;
 
     private static final String GET = "GET /small HTTP/1.1\r\n\r\n";
+    private static final String GET_STREAM = "GET /stream HTTP/1.1\r\n\r\n";
     private static final String GET_LARGE = "GET /large HTTP/1.1\r\n\r\n";
 
     private final WebRoutes routes = new WebRoutes();
@@ -40,11 +43,13 @@ class HttpConnectionTest {
             new Connections(100),
             bodies,
             responses,
-            new MemoryBudget(0));
+            new MemoryBudget(0),
+            Runnable::run);
     private final List<Client> clients = new ArrayList<>();
     private final CompletableFuture<WebResponse> pendingReply = new CompletableFuture<>();
     private final CompletableFuture<Void> pendingGate = new CompletableFuture<>();
     private int handled;
+    private int producedParts;
 
     private final class Client extends ChannelOutboundHandlerAdapter {
         final EmbeddedChannel channel;
@@ -133,6 +138,77 @@ class HttpConnectionTest {
                     .startsWith("HTTP/1.1 200");
         }
         assertThat(client.channel.isOpen()).isTrue();
+    }
+
+    /** Has three chunks. A negative {@code failingPart} never fails. */
+    private void addStream(int failingPart) {
+        add(
+                "/stream",
+                WebGate.OPEN,
+                request -> completedFuture(WebResponse.streamed(WebResponse.TEXT, new StreamedBody() {
+                    private int part;
+
+                    @Override
+                    public long retainedBytes() {
+                        return 0;
+                    }
+
+                    @Override
+                    public boolean writeNext(OutputStream out) throws IOException {
+                        if (part == failingPart) {
+                            throw new IOException("planted");
+                        }
+                        producedParts++;
+                        out.write("#".repeat(BodyChunks.CHUNK_BYTES).getBytes(StandardCharsets.US_ASCII));
+                        return ++part < 3;
+                    }
+                })));
+    }
+
+    @Test
+    void aStreamIsProducedOnlyAsFastAsItsClientReads() {
+        addStream(-1);
+        Client client = new Client().stalled().send(GET_STREAM + GET).pass(1);
+        assertThat(producedParts).isEqualTo(1);
+
+        String chunk = "10000\r\n" + "#".repeat(BodyChunks.CHUNK_BYTES) + "\r\n";
+        assertThat(client.received() + client.pass(0).received())
+                .contains("transfer-encoding: chunked")
+                .contains("\r\n\r\n" + chunk.repeat(3) + "0\r\n\r\nHTTP/1.1 200");
+    }
+
+    @Test
+    void aStalledStreamYieldsItsMemoryOrTimesOut() {
+        addStream(-1);
+        Client first = new Client().stalled().send(GET_STREAM);
+        assertThat(new Client().send(GET_STREAM).received()).startsWith("HTTP/1.1 503");
+
+        first.pass(1).pass(1);
+        Client second = new Client().stalled().send(GET_STREAM);
+        assertThat(first.channel.isOpen()).isFalse();
+        for (int i = 0; i < HttpConnection.TIMEOUT_SECONDS; i++) {
+            assertThat(second.channel.isOpen()).isTrue();
+            second.pass(1);
+        }
+        assertThat(second.channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aStreamThatFailsDoesNotLookComplete() {
+        addStream(1);
+        Client client = new Client().send(GET_STREAM);
+
+        assertThat(client.received()).startsWith("HTTP/1.1 200").endsWith("#\r\n");
+        assertThat(client.channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aStreamEndsWithTheConnectionForHttp10() {
+        addStream(-1);
+        Client client = new Client().send("GET /stream HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+
+        assertThat(client.received()).endsWith("\r\n\r\n" + "#".repeat(3 * BodyChunks.CHUNK_BYTES));
+        assertThat(client.channel.isOpen()).isFalse();
     }
 
     @Test

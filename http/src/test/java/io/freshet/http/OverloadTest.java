@@ -40,7 +40,8 @@ class OverloadTest {
             connections,
             new MemoryBudget(0),
             new MemoryBudget(0),
-            new MemoryBudget(0));
+            new MemoryBudget(0),
+            Runnable::run);
     private final EmbeddedChannel listener = new EmbeddedChannel();
     private final ConnectionQueue queue = new ConnectionQueue(
             MAX_OPEN, connections, routes, new HttpProtocol(shared, null, Runnable::run), listener.eventLoop());

@@ -7,12 +7,9 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.WebResponse;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,8 +18,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Renders {@code /metrics} and {@code /metrics/partitions} on a dedicated thread, because they can be large and must not delay the health
- * endpoints. Sources may be added during startup. Thread-safe.
+ * Serves {@code /metrics} and {@code /metrics/partitions}. The values are collected on a dedicated thread, so that they do not delay the
+ * health endpoints, and their text is streamed. Sources may be added during startup. Thread-safe.
  */
 public final class MetricsEndpoints implements AutoCloseable {
 
@@ -76,7 +73,7 @@ public final class MetricsEndpoints implements AutoCloseable {
         try {
             thread.execute(() -> {
                 try {
-                    reply.complete(new WebResponse(200, WebResponse.PROMETHEUS, Map.of(), text(page)));
+                    reply.complete(WebResponse.streamed(WebResponse.PROMETHEUS, collect(page)));
                 } catch (RuntimeException e) {
                     reply.completeExceptionally(e);
                 }
@@ -90,20 +87,11 @@ public final class MetricsEndpoints implements AutoCloseable {
         return WebResponse.text(503, "too many concurrent metrics requests; retry");
     }
 
-    /** Renders the endpoint's current values without running any queries first. */
-    byte[] text(Series.Page page) {
+    private MetricsBody collect(Series.Page page) {
         SeriesText text = new SeriesText();
         sources.forEach(source -> source.addTo(text, page));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            if (page == Series.Page.MAIN) {
-                meters.scrape(out);
-            }
-            text.writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toByteArray();
+        return new MetricsBody(
+                page == Series.Page.MAIN ? meters.getPrometheusRegistry().scrape() : MetricSnapshots.of(), text);
     }
 
     @Override

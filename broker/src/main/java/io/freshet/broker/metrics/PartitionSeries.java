@@ -4,7 +4,9 @@ package io.freshet.broker.metrics;
 import io.freshet.broker.partition.Partition;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.image.MetadataImage;
@@ -31,7 +33,11 @@ public record PartitionSeries(
         MetadataImage image = images.get();
         InSyncReplicas inSync = InSyncReplicas.of(nodeId, image);
         if (page == Series.Page.PARTITIONS) {
-            partitions.forEach(partition -> add(text, partition, image, inSync));
+            addPartitions(
+                    text,
+                    partitions.stream()
+                            .flatMap(partition -> row(partition, image, inSync).stream())
+                            .toList());
             return;
         }
         text.add(Series.LEADER_COUNT, partitions.size());
@@ -76,37 +82,63 @@ public record PartitionSeries(
         }
     }
 
-    private void add(SeriesText text, Partition partition, MetadataImage image, InSyncReplicas inSync) {
+    private Optional<Row> row(Partition partition, MetadataImage image, InSyncReplicas inSync) {
         String topic = partition.id().topic();
         int number = partition.id().partition();
         TopicImage known = image.topics().getTopic(partition.id().topicId());
         PartitionRegistration registration =
                 known == null ? null : known.partitions().get(number);
         if (known == null || registration == null) {
-            return;
-        }
-        if (number == 0) {
-            text.add(
-                    Series.TOPIC_PARTITIONS,
-                    SeriesText.labels(Series.TOPIC_PARTITIONS, topic),
-                    known.partitions().size());
+            return Optional.empty();
         }
         int replicas = registration.replicas.length;
-        int isr = inSync.count(registration);
-        int minIsr = Math.min(replicas, minIsrOfTopic.applyAsInt(topic));
-        Labels labels = SeriesText.labels(Series.LOG_SIZE, topic, Integer.toString(number));
-        text.add(Series.CURRENT_OFFSET, labels, partition.highWatermark());
-        text.add(Series.OLDEST_OFFSET, labels, partition.logStartOffset());
-        text.add(Series.LEADER, labels, nodeId);
-        text.add(Series.REPLICAS, labels, replicas);
-        text.add(Series.IN_SYNC_REPLICA, labels, isr);
-        text.add(Series.LEADER_IS_PREFERRED, labels, 1);
-        text.add(Series.UNDER_REPLICATED_PARTITION, labels, isr < replicas ? 1 : 0);
-        text.add(Series.LOG_SIZE, labels, partition.sizeBytes());
-        text.add(Series.LOG_START, labels, partition.logStartOffset());
-        text.add(Series.LOG_END, labels, partition.logEndOffset());
-        text.add(Series.UNDER_MIN_ISR, labels, isr < minIsr ? 1 : 0);
-        text.add(Series.AT_MIN_ISR, labels, isr == minIsr ? 1 : 0);
-        text.add(Series.REPLICAS_COUNT, labels, replicas);
+        return Optional.of(new Row(
+                topic,
+                number,
+                known.partitions().size(),
+                replicas,
+                inSync.count(registration),
+                Math.min(replicas, minIsrOfTopic.applyAsInt(topic)),
+                partition.logStartOffset(),
+                partition.highWatermark(),
+                partition.logEndOffset(),
+                partition.sizeBytes()));
+    }
+
+    private void addPartitions(SeriesText text, List<Row> partitions) {
+        var rows = text.addRows(partitions);
+        rows.add(
+                Series.TOPIC_PARTITIONS,
+                row -> SeriesText.labels(Series.TOPIC_PARTITIONS, row.topic),
+                row -> row.partition == 0 ? row.partitionCount : Double.NaN);
+        rows.add(Series.CURRENT_OFFSET, Row::labels, Row::highWatermark);
+        rows.add(Series.OLDEST_OFFSET, Row::labels, Row::startOffset);
+        rows.add(Series.LEADER, Row::labels, row -> nodeId);
+        rows.add(Series.REPLICAS, Row::labels, Row::replicas);
+        rows.add(Series.IN_SYNC_REPLICA, Row::labels, Row::isr);
+        rows.add(Series.LEADER_IS_PREFERRED, Row::labels, row -> 1);
+        rows.add(Series.UNDER_REPLICATED_PARTITION, Row::labels, row -> row.isr < row.replicas ? 1 : 0);
+        rows.add(Series.LOG_SIZE, Row::labels, Row::sizeBytes);
+        rows.add(Series.LOG_START, Row::labels, Row::startOffset);
+        rows.add(Series.LOG_END, Row::labels, Row::endOffset);
+        rows.add(Series.UNDER_MIN_ISR, Row::labels, row -> row.isr < row.minIsr ? 1 : 0);
+        rows.add(Series.AT_MIN_ISR, Row::labels, row -> row.isr == row.minIsr ? 1 : 0);
+        rows.add(Series.REPLICAS_COUNT, Row::labels, Row::replicas);
+    }
+
+    private record Row(
+            String topic,
+            int partition,
+            int partitionCount,
+            int replicas,
+            int isr,
+            int minIsr,
+            long startOffset,
+            long highWatermark,
+            long endOffset,
+            long sizeBytes) {
+        Labels labels() {
+            return SeriesText.labels(Series.LOG_SIZE, topic, Integer.toString(partition));
+        }
     }
 }

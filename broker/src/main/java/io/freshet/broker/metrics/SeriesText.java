@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.metrics;
 
-import io.prometheus.metrics.config.EscapingScheme;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Exemplars;
@@ -11,25 +9,34 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ObjDoubleConsumer;
+import java.util.function.ToDoubleFunction;
 
-/** Collects the {@link Series} values of one endpoint and writes them in the Prometheus format. Not thread-safe. */
+/**
+ * Collects the {@link Series} values of one endpoint. A series that grows with the cluster must be added through {@link #addRows}, and not
+ * also value by value. Not thread-safe.
+ */
 public final class SeriesText {
+    /** A record with a few numbers, whose names belong to the broker's state. */
+    private static final int ROW_BYTES = 96;
+
+    private static final int COLUMN_BYTES = 128;
+
     private final Map<Series, List<CounterDataPointSnapshot>> counters = new EnumMap<>(Series.class);
     private final Map<Series, List<GaugeDataPointSnapshot>> gauges = new EnumMap<>(Series.class);
     private final Map<Series, List<SummaryDataPointSnapshot>> summaries = new EnumMap<>(Series.class);
     private final Map<String, Double> others = new TreeMap<>();
+    private final Map<Series, List<SeriesColumn<?>>> columns = new EnumMap<>(Series.class);
+    private long rowBytes;
 
     /** The labels of {@code series}, for all that have the same ones. Values may be any text. */
     static Labels labels(Series series, String... values) {
@@ -61,13 +68,49 @@ public final class SeriesText {
         others.put(name, value);
     }
 
+    /** Adds small immutable rows, from which the series are derived while the response is sent. */
+    <T> Rows<T> addRows(List<T> rows) {
+        rowBytes += (long) rows.size() * ROW_BYTES;
+        return new Rows<>(rows);
+    }
+
+    /** Defines the series of some rows. */
+    final class Rows<T> {
+        private final List<T> rows;
+
+        private Rows(List<T> rows) {
+            this.rows = rows;
+        }
+
+        /** @param value NaN if a row has none */
+        void add(Series series, Function<T, Labels> labels, ToDoubleFunction<T> value) {
+            rowBytes += COLUMN_BYTES;
+            columns.computeIfAbsent(series, key -> new ArrayList<>()).add(new SeriesColumn<>(rows, labels, value));
+        }
+    }
+
     /** Visits the collected values of a counter or gauge. */
     public void forEach(Series series, ObjDoubleConsumer<Labels> visitor) {
         counters.getOrDefault(series, List.of()).forEach(point -> visitor.accept(point.getLabels(), point.getValue()));
         gauges.getOrDefault(series, List.of()).forEach(point -> visitor.accept(point.getLabels(), point.getValue()));
+        for (SeriesColumn<?> column : columns.getOrDefault(series, List.of())) {
+            for (int i = 0; i < column.rows().size(); i++) {
+                column.visit(i, visitor);
+            }
+        }
     }
 
-    void writeTo(OutputStream out) throws IOException {
+    Map<Series, List<SeriesColumn<?>>> columns() {
+        return columns;
+    }
+
+    /** The estimated heap of the rows and their columns. */
+    long rowBytes() {
+        return rowBytes;
+    }
+
+    /** The values that are not in columns. */
+    List<MetricSnapshot> snapshots() {
         List<MetricSnapshot> all = new ArrayList<>();
         counters.forEach((series, points) -> all.add(new CounterSnapshot(about(series), points)));
         gauges.forEach((series, points) -> all.add(new GaugeSnapshot(about(series), points)));
@@ -75,7 +118,7 @@ public final class SeriesText {
         others.forEach((name, value) -> all.add(new GaugeSnapshot(
                 new MetricMetadata(name, "Metric of Kafka's Raft client"),
                 List.of(new GaugeDataPointSnapshot(value, Labels.EMPTY, null)))));
-        PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(all), EscapingScheme.UNDERSCORE_ESCAPING);
+        return all;
     }
 
     private static MetricMetadata about(Series series) {

@@ -2,20 +2,26 @@
 package io.freshet.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.broker.traffic.TrafficByTopic;
+import io.freshet.http.StreamedBody;
 import io.freshet.http.WebResponse;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,9 +44,20 @@ class MetricsEndpointsTest {
     }
 
     private String text(Series.Page page) {
-        WebResponse response = request(page).orTimeout(20, TimeUnit.SECONDS).join();
+        return String.join("", parts(request(page)));
+    }
+
+    private static List<String> parts(CompletableFuture<WebResponse> reply) {
+        WebResponse response = reply.orTimeout(20, TimeUnit.SECONDS).join();
         assertThat(response.status()).isEqualTo(200);
-        return new String(response.body(), StandardCharsets.UTF_8);
+        StreamedBody body = Objects.requireNonNull(response.stream());
+        List<String> parts = new ArrayList<>();
+        for (boolean hasNext = true; hasNext; ) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            hasNext = assertDoesNotThrow(() -> body.writeNext(out));
+            parts.add(out.toString(StandardCharsets.UTF_8));
+        }
+        return parts;
     }
 
     @Test
@@ -70,9 +87,7 @@ class MetricsEndpointsTest {
         CompletableFuture<WebResponse> reply = request(Series.Page.PARTITIONS);
         assertThat(reply).isNotDone();
         scheduler.advance(10_000);
-        assertThat(new String(reply.orTimeout(20, TimeUnit.SECONDS).join().body(), StandardCharsets.UTF_8))
-                .contains("numgroups 4.0\n")
-                .doesNotContain("process_cpu");
+        assertThat(String.join("", parts(reply))).contains("numgroups 4.0\n").doesNotContain("process_cpu");
     }
 
     @Test
@@ -89,6 +104,36 @@ class MetricsEndpointsTest {
         assertThat(text(Series.Page.MAIN).lines().filter(line -> line.contains("{topic=")))
                 .hasSize(70_000);
         assertThat(System.nanoTime() - begin).isLessThan(TimeUnit.SECONDS.toNanos(2));
+    }
+
+    @Test
+    void rowsAreRenderedOneAtATimeUnderOneHeader() {
+        AtomicInteger rendered = new AtomicInteger();
+        endpoints.add((text, page) -> {
+            for (String group : List.of("a", "b")) {
+                text.addRows(List.of(0, 1, 2))
+                        .add(
+                                Series.GROUP_LAG,
+                                row -> SeriesText.labels(Series.GROUP_LAG, group, "t", row.toString()),
+                                row -> row == 1 ? Double.NaN : rendered.incrementAndGet());
+            }
+        });
+        CompletableFuture<WebResponse> reply = request(Series.Page.PARTITIONS);
+
+        StreamedBody body = Objects.requireNonNull(reply.join().stream());
+        assertThat(body.retainedBytes()).isPositive();
+        assertThat(rendered).hasValue(0);
+        assertThat(parts(reply))
+                .filteredOn(part -> !part.isEmpty())
+                .containsExactly(
+                        """
+                        # HELP kafka_consumergroup_lag Consumer lag of a group in records
+                        # TYPE kafka_consumergroup_lag gauge
+                        kafka_consumergroup_lag{consumergroup="a",partition="0",topic="t"} 1.0
+                        """,
+                        "kafka_consumergroup_lag{consumergroup=\"a\",partition=\"2\",topic=\"t\"} 2.0\n",
+                        "kafka_consumergroup_lag{consumergroup=\"b\",partition=\"0\",topic=\"t\"} 3.0\n",
+                        "kafka_consumergroup_lag{consumergroup=\"b\",partition=\"2\",topic=\"t\"} 4.0\n");
     }
 
     @Test
