@@ -8,14 +8,18 @@ import io.freshet.tests.kit.BufferLeaks;
 import io.freshet.tests.kit.Incidents;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +63,38 @@ class ServerMemoryTest extends ServerOnSockets {
             for (RawClient client : clients) {
                 client.close();
             }
+        }
+    }
+
+    @Test
+    void unreadListingsAreBounded() throws Exception {
+        var group = new ListGroupsResponseData.ListedGroup().setGroupId("g".repeat(1000));
+        LinkedBlockingQueue<WeakReference<ListGroupsResponse>> sent = new LinkedBlockingQueue<>();
+        start(config().withResponses(new ResponseMemory.Limits(1 << 20, 1 << 19)), request -> {
+            var response =
+                    new ListGroupsResponse(new ListGroupsResponseData().setGroups(Collections.nCopies(16_000, group)));
+            request.respond(response);
+            sent.add(new WeakReference<>(response));
+        });
+        try (RawClient first = new RawClient(port);
+                RawClient second = new RawClient(port);
+                RawClient retry = new RawClient(port)) {
+            first.send(RawClient.frame(listGroups(), 1));
+            WeakReference<ListGroupsResponse> unread = sent.take();
+            second.send(RawClient.frame(listGroups(), 2));
+
+            assertThat(second.isClosedByServer()).isTrue();
+            assertThat(errors("overloaded")).isEqualTo(1);
+            await("only the bytes are kept").until(() -> {
+                System.gc();
+                return unread.refersTo(null);
+            });
+
+            assertThat(first.readCorrelationId()).isEqualTo(1);
+            await().until(() ->
+                    meters.get("freshet.network.response.memory").gauge().value() == 0);
+            retry.send(RawClient.frame(listGroups(), 3));
+            assertThat(retry.readCorrelationId()).isEqualTo(3);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.freshet.broker.http;
 
 import io.freshet.broker.peers.PeerRequest;
+import io.freshet.common.BoundedResponse;
 import io.freshet.http.Route;
 import io.freshet.http.WebGate;
 import io.freshet.http.WebResponse;
@@ -66,6 +67,11 @@ public final class HttpRoutes {
         return router;
     }
 
+    /** Whether callers must authenticate for anything but metrics and probes. */
+    public boolean requiresAuthentication() {
+        return gate.requiresAuthentication();
+    }
+
     /** For routes that accept bodies larger than 1 KiB. */
     public HttpRoutes withBodyLimit(int maxBodyBytes) {
         return new HttpRoutes(router, gate, new Route.Options(maxBodyBytes, options.isProbe()), errors);
@@ -122,8 +128,13 @@ public final class HttpRoutes {
                 .thenApplyAsync(value -> json(200, value), executor);
     }
 
-    /** A response with {@code value} as JSON. */
+    /**
+     * A response with {@code value} as JSON.
+     *
+     * @throws io.freshet.common.FreshetException INVALID if it is too large for the heap
+     */
     public static WebResponse json(int status, Object value) {
-        return new WebResponse(status, WebResponse.JSON, Map.of(), PeerRequest.encode(value));
+        return new WebResponse(
+                status, WebResponse.JSON, Map.of(), PeerRequest.encode(value, BoundedResponse.MAX_BYTES));
     }
 }

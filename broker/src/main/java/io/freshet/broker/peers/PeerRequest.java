@@ -4,6 +4,7 @@ package io.freshet.broker.peers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.common.BoundedResponse;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
@@ -15,11 +16,16 @@ import java.util.Map;
  *
  * @param about what is asked for
  * @param parameters of that
+ * @param maxResponseBytes the size of the JSON that the sender can accept; 0 for any
  */
-public record PeerRequest(String about, Map<String, String> parameters) {
+public record PeerRequest(String about, Map<String, String> parameters, int maxResponseBytes) {
     /** Brokers of other versions may send more or fewer fields. */
     private static final ObjectMapper JSON =
             new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
+
+    public PeerRequest(String about, Map<String, String> parameters) {
+        this(about, parameters, 0);
+    }
 
     public static PeerRequest about(String what) {
         return new PeerRequest(what, Map.of());
@@ -32,6 +38,15 @@ public record PeerRequest(String about, Map<String, String> parameters) {
         } catch (JsonProcessingException e) {
             throw new FreshetException(ErrorKind.INTERNAL, "Failed to serialize " + value.getClass() + " as JSON", e);
         }
+    }
+
+    /**
+     * Serializes a response that grows with the cluster.
+     *
+     * @throws FreshetException INVALID if it exceeds {@code maxBytes}
+     */
+    public static byte[] encode(Object value, int maxBytes) {
+        return BoundedResponse.serialize(maxBytes, out -> JSON.writeValue(out, value));
     }
 
     /**

@@ -4,6 +4,7 @@ package io.freshet.broker.peers;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
+import io.freshet.common.BoundedResponse;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.KafkaRequest;
@@ -29,13 +30,30 @@ public record PeerRequestApi(PeerRequestRouter peerRequests, Permissions permiss
 
     private void handle(KafkaRequest request) {
         EnvelopeRequest envelope = (EnvelopeRequest) request.body();
-        CompletableFuture<Object> result = EnvelopeProtocol.OPERATOR_COMMAND.matches(envelope)
-                ? run(request, EnvelopeProtocol.OPERATOR_COMMAND.unwrap(envelope))
-                : peerRequests.handle(PeerRequest.decode(envelope.requestData(), PeerRequest.class));
-        AsyncResponses.whenDone(
-                request,
-                result,
-                value -> new EnvelopeResponse(ByteBuffer.wrap(PeerRequest.encode(value)), Errors.NONE));
+        if (EnvelopeProtocol.OPERATOR_COMMAND.matches(envelope)) {
+            AsyncResponses.whenDone(
+                    request,
+                    run(request, EnvelopeProtocol.OPERATOR_COMMAND.unwrap(envelope)),
+                    value -> response(value, 0));
+        } else {
+            PeerRequest query = PeerRequest.decode(envelope.requestData(), PeerRequest.class);
+            AsyncResponses.whenDone(
+                    request, peerRequests.handle(query), value -> response(value, query.maxResponseBytes()));
+        }
+    }
+
+    private static EnvelopeResponse response(Object value, int maxBytes) {
+        try {
+            byte[] json = maxBytes > 0
+                    ? PeerRequest.encode(value, Math.min(maxBytes, BoundedResponse.MAX_BYTES))
+                    : PeerRequest.encode(value);
+            return new EnvelopeResponse(ByteBuffer.wrap(json), Errors.NONE);
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.INVALID) {
+                throw e;
+            }
+            return new EnvelopeResponse(Errors.MESSAGE_TOO_LARGE);
+        }
     }
 
     private CompletableFuture<Object> run(KafkaRequest request, ByteBuffer command) {

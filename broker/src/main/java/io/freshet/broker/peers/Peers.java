@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.peers;
 
+import io.freshet.common.BoundedResponse;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Peers implements AutoCloseable {
     /** A broker that takes longer is omitted, because the caller is waiting for a response. */
     private static final long TIMEOUT_MS = 7_000;
+
+    /** For the responses of all other brokers to one {@link #queryAll}. */
+    private static final int MAX_COLLECTED_BYTES = 2 * BoundedResponse.MAX_BYTES;
 
     /** The subject of {@link #probe}. */
     public static final String PROBE = "probe";
@@ -64,12 +69,16 @@ public final class Peers implements AutoCloseable {
         }
     }
 
-    /** Asks all brokers that are not fenced. Always completes, within seconds. */
+    /** Asks all brokers that are not fenced. Always completes, within seconds. A broker whose response exceeds its share of the heap is silent. */
     public <T> CompletableFuture<Responses<T>> queryAll(PeerRequest request, Class<T> type) {
         Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
-        CompletableFuture<?>[] requested = metadata.image().cluster().brokers().values().stream()
+        List<BrokerRegistration> brokers = metadata.image().cluster().brokers().values().stream()
                 .filter(broker -> !broker.fenced() || broker.id() == self.nodeId)
-                .map(broker -> query(broker.id(), request, type).handle((response, error) -> {
+                .toList();
+        PeerRequest limited = new PeerRequest(
+                request.about(), request.parameters(), MAX_COLLECTED_BYTES / Math.max(1, brokers.size() - 1));
+        CompletableFuture<?>[] requested = brokers.stream()
+                .map(broker -> query(broker.id(), limited, type).handle((response, error) -> {
                     synchronized (responses) {
                         if (error == null) {
                             responses.byBroker.put(broker.id(), response);
@@ -129,6 +138,11 @@ public final class Peers implements AutoCloseable {
                     ErrorKind.UNAVAILABLE,
                     "Another node responds at the address of broker " + brokerId
                             + "; correct its advertised.listeners");
+        }
+        if (response.error() == Errors.MESSAGE_TOO_LARGE) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "The response of broker " + brokerId + " is too large; increase the heap of the brokers");
         }
         if (response.error() != Errors.NONE || response.responseData() == null) {
             // A broker that does not know the subject responds with INVALID_REQUEST and logs nothing.

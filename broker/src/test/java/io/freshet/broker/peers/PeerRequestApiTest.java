@@ -2,6 +2,7 @@
 package io.freshet.broker.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AuthorizationChecks;
@@ -75,6 +76,25 @@ class PeerRequestApiTest {
         assertThat(response.error()).isEqualTo(Errors.NONE);
         assertThat(PeerRequest.decode(response.responseData(), Object.class)).isEqualTo(Map.of("answer", 42));
         assertThat(requested).containsExactly(request);
+    }
+
+    @Test
+    void aResponseThatTheSenderCannotAcceptIsRejected() {
+        int sizeBytes = "{\"answer\":42}".length();
+        byte[] enough = PeerRequest.encode(new PeerRequest("topic", Map.of(), sizeBytes));
+        byte[] tooLittle = PeerRequest.encode(new PeerRequest("topic", Map.of(), sizeBytes - 1));
+
+        assertThat(Peers.read(sendRequest(AclOperation.CLUSTER_ACTION, enough), 3, Object.class))
+                .isEqualTo(Map.of("answer", 42));
+        assertThatThrownBy(() -> Peers.read(sendRequest(AclOperation.CLUSTER_ACTION, tooLittle), 3, Object.class))
+                .hasMessage("The response of broker 3 is too large; increase the heap of the brokers");
+    }
+
+    @Test
+    void theRequestsOfEarlierReleasesHaveNoLimit() {
+        byte[] request = PeerRequest.encode(Map.of("about", "topic", "parameters", Map.of()));
+
+        assertThat(sendRequest(AclOperation.CLUSTER_ACTION, request).error()).isEqualTo(Errors.NONE);
     }
 
     @Test

@@ -443,6 +443,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } finally {
             request.releaseFrame();
         }
+        if (Listings.includes(request.header().apiKey())) {
+            request.forgetResponse();
+            if (request.responseMemory().isOverdrawn()) {
+                request.dropOutgoing();
+                reject(
+                        "overloaded",
+                        "there is no memory for a large " + request.header().apiKey()
+                                + " response while other responses are unread. The client can retry. If this persists, give the broker more memory");
+                return;
+            }
+        }
         writeInOrder();
         readRequests();
     }

@@ -58,6 +58,8 @@ final class PendingRequest implements KafkaRequest {
     @Nullable
     AbstractResponse response;
 
+    private boolean isResponseForgotten;
+
     PendingRequest(
             KafkaConnection connection,
             RequestContext context,
@@ -156,10 +158,19 @@ final class PendingRequest implements KafkaRequest {
         releaseRecords();
     }
 
+    /** For a serialized response without records, whose objects need several times the heap of its bytes. */
+    void forgetResponse() {
+        isResponseForgotten = response != null;
+        response = null;
+    }
+
     void releaseRecords() {
-        if (response != null) {
-            ResponseRecords.release(response);
+        if (response != null || isResponseForgotten) {
+            if (response != null) {
+                ResponseRecords.release(response);
+            }
             response = null;
+            isResponseForgotten = false;
             releaseHeap();
             responseMemory.close();
         }

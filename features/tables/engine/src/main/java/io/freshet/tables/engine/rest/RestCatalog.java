@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.freshet.common.BoundedResponse;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.StoreAddress;
@@ -20,6 +21,7 @@ import io.freshet.tables.engine.catalog.DelegatedAccess;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.store.ClientFiles;
 import io.freshet.tables.engine.store.MetadataMemory;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +52,7 @@ import org.apache.iceberg.rest.requests.UpdateTableRequest;
 import org.apache.iceberg.rest.responses.ConfigResponse;
 import org.apache.iceberg.rest.responses.GetNamespaceResponse;
 import org.apache.iceberg.rest.responses.ListNamespacesResponse;
+import org.apache.iceberg.rest.responses.ListTablesResponse;
 
 /** Iceberg's REST protocol over the catalog that a cluster's tables are in. Calls block; safe for use by many threads. */
 public final class RestCatalog {
@@ -145,6 +148,10 @@ public final class RestCatalog {
     }
 
     private Reply toReply(Object result) {
+        if (result instanceof ListTablesResponse || result instanceof ListNamespacesResponse) {
+            byte[] list = BoundedResponse.serialize(BoundedResponse.MAX_BYTES, out -> json.writeValue(out, result));
+            return new Reply(200, new String(list, StandardCharsets.UTF_8));
+        }
         try {
             return result instanceof Reply reply ? reply : new Reply(200, json.writeValueAsString(result));
         } catch (JsonProcessingException e) {

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.protocol.net;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs whose responses grow with the cluster instead of the request. They only read, so a client can safely retry them. */
+final class Listings {
+    private static final Set<ApiKeys> APIS = EnumSet.of(
+            ApiKeys.METADATA,
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            ApiKeys.DESCRIBE_CONFIGS,
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+            ApiKeys.LIST_GROUPS,
+            ApiKeys.DESCRIBE_GROUPS,
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            ApiKeys.STREAMS_GROUP_DESCRIBE,
+            ApiKeys.OFFSET_FETCH,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            ApiKeys.LIST_TRANSACTIONS,
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiKeys.DESCRIBE_PRODUCERS,
+            ApiKeys.DESCRIBE_ACLS,
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            ApiKeys.DESCRIBE_DELEGATION_TOKEN);
+
+    private Listings() {}
+
+    static boolean includes(ApiKeys api) {
+        return APIS.contains(api);
+    }
+}
