@@ -125,6 +125,10 @@ count 9 'secretKeyRef: {name: "copy"'
 count 10 'secretKeyRef: {name: "store"'
 has 'replacement: freshet-backup}'
 has 'backup.metrics.url=http://freshet-backup.default.svc.cluster.local:8080/metrics'
+count 0 'basicAuth'
+render "${least[@]}" --set monitoring.serviceMonitor.enabled=true,monitoring.serviceMonitor.existingSecret=scraper --set 'brokers.config.http\.login=all'
+has 'password: {name: "scraper", key: password}'
+count 1 'http.login=all'
 rejects 'must differ from storage.uri' "${least[@]}" --set backup.uri=s3://bucket
 rejects keep "${least[@]}" --set backup.keep=week
 

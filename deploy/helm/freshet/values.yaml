@@ -207,6 +207,8 @@ monitoring:
   serviceMonitor:
     enabled: false
     interval: 30s
+    # A Secret with the keys username and password, for http.login=all in brokers.config.
+    existingSecret: ""
     labels: {}
   alerts:
     enabled: false

@@ -19,6 +19,11 @@ spec:
       interval: {{ .interval }}
       # The alerts expect this job name.
       relabelings: [{action: replace, targetLabel: job, replacement: freshet}]
+      {{- with .existingSecret }}
+      basicAuth:
+        username: {name: {{ quote . }}, key: username}
+        password: {name: {{ quote . }}, key: password}
+      {{- end }}
       {{- with $.Values.tls.existingSecret }}
       scheme: https
       tlsConfig:

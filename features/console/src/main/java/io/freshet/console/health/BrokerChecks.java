@@ -138,6 +138,8 @@ final class BrokerChecks {
         walNotice.ifPresent(notice -> problems.add(Problem.note("wal_selection", id, notice.what(), notice.advice())));
         problems.addAll(requestProblems(id, failing.get()));
         problems.addAll(ClusterChecks.ofNode(id, disks.ofThisNode()));
+        MetricsExposure.problem(context.config(), context.endpoints().http().requiresAuthentication())
+                .ifPresent(problems::add);
         Sample last = sample;
         if (last.staysClosed > 0) {
             problems.add(Problem.bad(
