@@ -22,6 +22,7 @@ import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.index.DeleteMode;
+import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.SmallDeletes;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowLayout;
@@ -130,6 +131,12 @@ public final class Publisher {
                 }
                 settle(position, listener);
                 Rewrites.align(table);
+                if (ColumnIdRepair.isDue(table)) {
+                    listener.entered(Stage.REPAIRING);
+                    new ColumnIdRepair(table, randomness).run();
+                    position = stream.read();
+                    continue;
+                }
                 if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
                     mapping = TypeMapping.of(table);
                     decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);

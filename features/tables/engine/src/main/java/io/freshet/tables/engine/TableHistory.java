@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.commit.Rewrites;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.index.DeleteMode;
+import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
 import io.freshet.tables.engine.rows.KeyColumns;
 import java.time.Instant;
@@ -60,11 +61,25 @@ public final class TableHistory {
                         + "snapshots"));
         if (Rewrites.exist(table)) {
             Rewrites.rollBack(table, snapshotId);
+            repairColumnIds();
         } else {
             rollBackRows(snapshotId);
         }
         keepDeleteMode();
         return target;
+    }
+
+    /** A snapshot from before the repair has the damaged files again. */
+    private void repairColumnIds() {
+        try {
+            new ColumnIdRepair(table, Randomness.secure()).run();
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(TableHistory.class)
+                    .warn(
+                            "The table {} was rolled back, but needs freshet table maintain: {}",
+                            table.name(),
+                            e.getMessage());
+        }
     }
 
     /** A snapshot from before a conversion has equality deletes, which some readers of the table reject. */

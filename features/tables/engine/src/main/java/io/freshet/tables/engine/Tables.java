@@ -20,6 +20,8 @@ import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.index.KeyIndexes;
+import io.freshet.tables.engine.maintenance.ColumnIdCheck;
+import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
 import io.freshet.tables.engine.maintenance.LostFiles;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
@@ -269,7 +271,12 @@ public final class Tables {
     public static void maintain(Warehouse warehouse, TableName name, TableMaintenance maintenance) {
         warehouse.find(name).ifPresent(table -> {
             LostFiles.requireNone(table);
-            maintain(table, letters(warehouse, name), maintenance);
+            try {
+                maintain(table, letters(warehouse, name), maintenance);
+            } catch (RuntimeException e) {
+                ColumnIdCheck.of(table).requireReadable(); // the table's status reports this error
+                throw e;
+            }
         });
     }
 
@@ -278,6 +285,7 @@ public final class Tables {
             Table table, DeadLetterTable letters, TableMaintenance maintenance) {
         Map<String, TableMaintenance.Done> done = new LinkedHashMap<>();
         Rewrites.align(table); // compaction with the columns of another snapshot would lose values
+        new ColumnIdRepair(table, Randomness.secure()).run();
         done.put(table.name(), maintenance.run(table, Set.of()));
         letters.find().ifPresent(found -> {
             // The newest commit may name a file of letters that is still to be added.

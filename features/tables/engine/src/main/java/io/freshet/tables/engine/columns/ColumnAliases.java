@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Types.NestedField;
@@ -32,7 +33,7 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
     private static final String PROPERTY = "freshet.other-names";
     private static final String FIELDS_PROPERTY = "freshet.field-names";
     private static final String EXACT_PROPERTY = "freshet.exact-column";
-    private static final String OLD_VALUES = "#old values of ";
+    static final String OLD_VALUES = "#old values of ";
 
     /** The table properties that refer to column ids. */
     public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY);
@@ -104,6 +105,15 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
 
     ColumnAliases withExactColumn(int column) {
         return new ColumnAliases(byColumn, fields, column);
+    }
+
+    /** Without the names of other columns. The ID 0 is no column, and always stays. */
+    public ColumnAliases retaining(IntPredicate isColumn) {
+        Map<Integer, Set<String>> names = new TreeMap<>(byColumn);
+        names.keySet().removeIf(column -> column != 0 && !isColumn.test(column));
+        Map<Integer, String> all = new TreeMap<>(fields);
+        all.keySet().removeIf(column -> !isColumn.test(column));
+        return new ColumnAliases(names, all, isColumn.test(exactColumn) ? exactColumn : 0);
     }
 
     /** The same with the ids that the table has given to new columns. */

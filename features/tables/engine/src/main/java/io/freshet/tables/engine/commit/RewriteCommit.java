@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +67,12 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
     }
 
     private TableMetadata redefined(TableMetadata base, String commitId) {
+        if (draft.lastColumnId() > Math.max(base.lastColumnId(), draft.schema().highestFieldId())) {
+            throw new FreshetException(
+                    ErrorKind.INTERNAL,
+                    "The rewrite has assigned the column ID " + draft.lastColumnId()
+                            + ", which a REST catalog would not record, so nothing was changed");
+        }
         TableMetadata.Builder next =
                 TableMetadata.buildFrom(base).setCurrentSchema(draft.schema(), draft.lastColumnId());
         draft.specs().stream()

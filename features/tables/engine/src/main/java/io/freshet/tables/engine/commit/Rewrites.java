@@ -82,6 +82,13 @@ public final class Rewrites {
         return table.properties().keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
+    /** The IDs of the rewrites that the table remembers. Each is in the names of the files that its rewrite added. */
+    public static List<String> commitIds(Table table) {
+        return entries(DraftTable.operations(table).current()).stream()
+                .map(Entry::commitId)
+                .toList();
+    }
+
     /** Whether the latest rewrite changed a table property. */
     public static boolean lastChanged(Table table, String property) {
         List<Entry> entries = entries(DraftTable.operations(table).current());

@@ -2,7 +2,6 @@
 package io.freshet.tables.engine.maintenance;
 
 import io.freshet.common.runtime.Randomness;
-import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.FileRows;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.actions.BinPackRewriteFilePlanner;
 import org.apache.iceberg.actions.RewriteFileGroup;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.util.DeleteFileSet;
 
 /**
  * Writes the rows of small files, and of files with many deleted rows, into larger ones, and removes or merges delete files. Each group of
@@ -61,8 +59,7 @@ final class Compaction {
     private void rewriteRows(int minInputFiles) {
         table.refresh();
         Snapshot start = table.currentSnapshot();
-        int formatVersion = TableUtil.formatVersion(table);
-        if (start == null || formatVersion > MAX_FORMAT_VERSION) {
+        if (start == null || TableUtil.formatVersion(table) > MAX_FORMAT_VERSION) {
             return;
         }
         boolean hasPositions = DeleteMode.of(table) == DeleteMode.positions;
@@ -79,12 +76,7 @@ final class Compaction {
                 BinPackRewriteFilePlanner.DELETE_FILE_THRESHOLD,
                 Integer.toString(hasPositions ? Integer.MAX_VALUE : 1)));
         LiveFiles live = new LiveFiles(table);
-        GroupRewrite.Plan plan = new GroupRewrite.Plan(
-                start,
-                formatVersion,
-                DeleteFileSet.of(live.deletes(start)),
-                hasPositions,
-                Correction.followsWithoutHistory(table));
+        GroupRewrite.Plan plan = GroupRewrite.Plan.of(table, start, live, Map.of());
         try (CloseableIterable<RewriteFileGroup> groups = planner.plan().groups()) {
             for (RewriteFileGroup group : groups) {
                 new GroupRewrite(table, randomness, live, plan, group.fileScanTasks())

@@ -4,8 +4,10 @@ package io.freshet.tables.engine.maintenance;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.MaintenanceCommit;
 import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.DeletedPositions;
 import io.freshet.tables.engine.rows.DeletedRows;
 import io.freshet.tables.engine.rows.FilePartition;
@@ -26,6 +28,7 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
@@ -70,13 +73,25 @@ final class GroupRewrite {
      * @param isTraced whether position deletes are expected. If not, no memory is spent on the moves of rows, and such a delete postpones the
      *     rewrite
      * @param follows whether a table without history continues {@code snapshot}
+     * @param strays by the location of a file, its column that must not be read
      */
     record Plan(
             Snapshot snapshot,
             int formatVersion,
             Set<DeleteFile> deletes,
             boolean isTraced,
-            Predicate<Table> follows) {}
+            Predicate<Table> follows,
+            Map<String, StrayColumn> strays) {
+        static Plan of(Table table, Snapshot start, LiveFiles live, Map<String, StrayColumn> strays) {
+            return new Plan(
+                    start,
+                    TableUtil.formatVersion(table),
+                    DeleteFileSet.of(live.deletes(start)),
+                    DeleteMode.of(table) == DeleteMode.positions,
+                    Correction.followsWithoutHistory(table),
+                    strays);
+        }
+    }
 
     GroupRewrite(Table table, Randomness randomness, LiveFiles live, Plan plan, List<FileScanTask> tasks) {
         this.table = table;
@@ -132,7 +147,9 @@ final class GroupRewrite {
             return row -> numbers.add(columns.numberOf(row));
         });
         for (FileScanTask task : tasks) {
-            FileRows.readWithout(skippedIn(task.file()), table, task, columns.read(), (from, position, row) -> {
+            StrayColumn stray = plan.strays.get(task.file().location());
+            Schema read = stray == null ? columns.read() : stray.hiddenFrom(columns.read());
+            FileRows.readWithout(skippedIn(task.file()), table, task, read, (from, position, row) -> {
                 columns.setNumber(row, rowCount);
                 rowCount = Math.incrementExact(rowCount);
                 files.add(table, shape, row, 0);

@@ -15,6 +15,7 @@ import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.index.KeyIndexes;
+import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.topic.TopicLog;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,6 +79,10 @@ final class Corrector {
             position = stream.resume(); // another engine has expired the snapshots with offsets
         }
         Rewrites.align(table);
+        if (ColumnIdRepair.isDue(table)) {
+            new ColumnIdRepair(table, randomness).run();
+            position = stream.read();
+        }
         settle(position);
         return position;
     }

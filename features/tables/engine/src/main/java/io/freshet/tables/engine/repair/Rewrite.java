@@ -20,6 +20,7 @@ import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.formats.TypeMapping;
+import io.freshet.tables.engine.maintenance.ColumnIdCheck;
 import io.freshet.tables.engine.retype.ColumnChange;
 import io.freshet.tables.engine.retype.ColumnSurvey;
 import io.freshet.tables.engine.retype.WrongColumns;
@@ -131,6 +132,7 @@ public final class Rewrite {
         if (head.isEmpty()) {
             return Optional.of(new Plan(WrongColumns.of(table, settings.rows()), 0, 0, 0));
         }
+        ColumnIdCheck.of(table).requireReadable();
         PublishedLog published = published(log, head.get());
         ColumnSurvey survey = ColumnSurvey.of(table, settings.rows());
         long[] records = new long[1];

@@ -117,8 +117,10 @@ public final class Retyping {
             if (change == null) {
                 fields.add(NestedField.from(field).ofType(retyped(field.type())).build());
             } else {
-                NestedField right = fresh(field.name(), Objects.requireNonNull(change.type()), field.doc());
+                // A REST catalog derives the last assigned ID from the schema, so the column that may be dropped must
+                // not have it.
                 NestedField old = fresh(field.name() + freeSuffix(struct, change), field.type(), field.doc());
+                NestedField right = fresh(field.name(), Objects.requireNonNull(change.type()), field.doc());
                 fields.addAll(List.of(right, old));
                 unusedIds.add(old.fieldId());
                 successors.put(
@@ -230,7 +232,11 @@ public final class Retyping {
         TableMetadata all = draft.current();
         UpdateSchema update = draft.table().updateSchema();
         unusedIds.forEach(id -> update.deleteColumn(all.schema().findColumnName(id)));
-        return all.updateSchema(update.apply());
+        Schema kept = update.apply();
+        return TableMetadata.buildFrom(all.updateSchema(kept))
+                .setProperties(NameTransfer.properties(
+                        ColumnAliases.of(draft.table()).retaining(id -> kept.findField(id) != null)))
+                .build();
     }
 
     /** The columns {@code NAME_old} that some row needs. */

@@ -10,6 +10,7 @@ import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.maintenance.ColumnIdCheck;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.PartitionRows;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -60,6 +61,12 @@ public final class TableCheck {
         TablePosition position = new CommitStream(table).read();
         StreamHead whole = published(position);
         topic.ifPresent(log -> requireSame(whole, log));
+        Long snapshotId = position.snapshotId();
+        ColumnIdCheck ids = ColumnIdCheck.of(table);
+        ids.finding().ifPresent(findings::add);
+        if (!ids.isReadable()) {
+            return new TableReport(name, whole.topic(), snapshotId == null ? 0 : snapshotId, List.of(), findings);
+        }
         StreamHead head = range.equals(TableRange.WHOLE) ? whole : whole.only(range.counted(table, whole, topic));
         Map<Integer, PartitionRows> found = new HashMap<>(scan(table, head, place -> true));
         Map<Integer, PartitionRows> lettersFound = letters(whole, head, found);
@@ -89,7 +96,6 @@ public final class TableCheck {
         });
         found.forEach((partition, rows) ->
                 findings.add("Partition " + partition + ": " + rows.count() + " rows are not recorded in any commit"));
-        Long snapshotId = position.snapshotId();
         return new TableReport(name, head.topic(), snapshotId == null ? 0 : snapshotId, partitions, findings);
     }
 
