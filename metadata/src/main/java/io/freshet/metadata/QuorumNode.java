@@ -376,6 +376,16 @@ public final class QuorumNode implements MetadataNode {
         return log.voter(nodeId);
     }
 
+    /** The same as the log records it, regardless of {@link #redirect}. From any thread. */
+    public Optional<Node> recordedVoter(int nodeId) {
+        return log.recordedVoter(nodeId);
+    }
+
+    /** Connects to a voter at {@code actual} while the log records it as {@code recorded}. From any thread. */
+    public void redirect(Node recorded, Node actual) {
+        log.redirect(recorded, actual);
+    }
+
     /** Where the controller listener of the quorum's leader is, as far as this node knows. From any thread. */
     public Optional<Node> leaderNode() {
         OptionalInt leaderId = log.leaderAndEpoch().leaderId();

@@ -57,6 +57,7 @@ import io.freshet.server.quorum.ControllerListener;
 import io.freshet.server.quorum.ControllerRegistrar;
 import io.freshet.server.quorum.DiskQueries;
 import io.freshet.server.quorum.FormerController;
+import io.freshet.server.quorum.VoterLocator;
 import io.freshet.server.quorum.VoterReplicas;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.Replica;
@@ -194,11 +195,15 @@ public final class MetadataWiring {
                 .runSoon();
         boolean hasQuotaCallback =
                 !config.values().getOrDefault(GuardPlugins.QUOTA, "").isBlank();
+        VoterLocator voters =
+                new VoterLocator(config.nodeId(), quorum, node, voter -> disks().responds(voter), runtime.clock());
         disks = new DiskQueries(
                 node,
-                () -> new LowDisks.Report(space.low(), faults.all(), hasQuotaCallback),
+                () -> new LowDisks.Report(space.low(), faults.all(), voters.differences(), hasQuotaCallback),
                 peers,
                 runtime.scheduler());
+        opened.add(
+                "voter locator", runtime.scheduler().scheduleRepeatedly(VoterLocator.PERIOD_MS, voters::poll)::cancel);
         node.addListener((delta, image) -> configurations.set(image.configs()));
         listener.ifPresent(bound -> {
             users.follow(() -> node.image().scram());

@@ -88,13 +88,21 @@ final class Controllers implements AutoCloseable {
         start(id);
     }
 
+    /** Gives a stopped node another address. */
+    void move(int id, int port) {
+        places.put(id, new Voter(id, place(id).directoryId(), place(id).controllerHost(), port));
+    }
+
     /** Gives node {@code id} a free port. The system can offer a port again that was assigned to a node that does not listen yet. */
     private void assign(int id) {
-        int port = Stream.generate(Controllers::freePort)
+        places.put(id, new Voter(id, Uuid.randomUuid(), "127.0.0.1", unusedPort()));
+    }
+
+    int unusedPort() {
+        return Stream.generate(Controllers::freePort)
                 .filter(free -> places.values().stream().noneMatch(voter -> voter.controllerPort() == free))
                 .findFirst()
                 .orElseThrow();
-        places.put(id, new Voter(id, Uuid.randomUuid(), "127.0.0.1", port));
     }
 
     private static int freePort() {

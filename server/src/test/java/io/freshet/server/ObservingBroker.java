@@ -27,6 +27,11 @@ final class ObservingBroker implements AutoCloseable {
 
     /** Starts on {@code directory}, formatting it first if it is new. */
     ObservingBroker(Path directory, int nodeId, String clusterId, String controllers) {
+        this(directory, nodeId, clusterId, "controller.quorum.bootstrap.servers", controllers);
+    }
+
+    /** @param key the one that lists the controllers */
+    ObservingBroker(Path directory, int nodeId, String clusterId, String key, String controllers) {
         if (!MetadataFormat.isFormatted(directory)) {
             MetadataFormat.formatObserver(directory, clusterId, nodeId, Uuid.randomUuid());
         }
@@ -36,7 +41,7 @@ final class ObservingBroker implements AutoCloseable {
                 "listeners", "PLAINTEXT://127.0.0.1:0",
                 "controller.listener.names", "CONTROLLER",
                 "listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-                "controller.quorum.bootstrap.servers", controllers,
+                key, controllers,
                 "controller.quorum.fetch.timeout.ms", "1200",
                 "log.dirs", directory.toString()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -4,6 +4,7 @@ package io.freshet.broker.feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The disks that are nearly full, and the configuration faults of their nodes. Thread-safe; never blocks. */
@@ -11,7 +12,12 @@ public interface LowDisks {
     /** @param directory one of the node's directories on the disk */
     record Disk(int nodeId, String directory, long freeBytes) {}
 
-    record Report(List<Disk> low, List<String> faults, boolean hasQuotaCallback) {
+    /** @param notes settings that do not take effect, each with its advice */
+    record Report(List<Disk> low, List<String> faults, List<String> notes, boolean hasQuotaCallback) {
+        public Report {
+            notes = Objects.requireNonNullElse(notes, List.of()); // release 0.5.0 sends none
+        }
+
         /** This report of a controller, with the faults that only a comparison with a broker shows. */
         public Report comparedWith(Report broker) {
             List<String> all = new ArrayList<>(faults);
@@ -19,7 +25,7 @@ public interface LowDisks {
                 all.add(
                         "client.quota.callback.class has no effect on a dedicated controller, because brokers enforce the quota for partition mutations. Set it on the brokers");
             }
-            return new Report(low, all, hasQuotaCallback);
+            return new Report(low, all, notes, hasQuotaCallback);
         }
     }
 

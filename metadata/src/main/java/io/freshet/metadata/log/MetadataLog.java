@@ -45,6 +45,14 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return Optional.empty();
     }
 
+    /** The same as the log records it, regardless of {@link #redirect}. */
+    default Optional<Node> recordedVoter(int voterId) {
+        return voter(voterId);
+    }
+
+    /** Uses {@code actual} for a voter while the log records it as {@code recorded}. From any thread. */
+    default void redirect(Node recorded, Node actual) {}
+
     /** The ids of the voter set that is known here. */
     default Set<Integer> voterIds() {
         return Set.of();

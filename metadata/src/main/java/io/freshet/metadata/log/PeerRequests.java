@@ -6,10 +6,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.rpc.ConnectionSettings;
 import io.freshet.rpc.SendLoop;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
@@ -26,8 +22,7 @@ public final class PeerRequests implements AutoCloseable {
     private static final SendLoop.Timeouts TIMEOUTS = new SendLoop.Timeouts(TIMEOUT_MS, SendLoop.Timeouts.NEVER);
 
     private final SendLoop loop;
-    private final Map<Node, Node> byAddress = new HashMap<>();
-    private final Set<Integer> usedIds = new HashSet<>();
+    private final ConnectionIds ids = new ConnectionIds();
 
     private PeerRequests(ChannelBuilder connections, ConnectionSettings settings, Clock clock) {
         loop = new SendLoop("freshet-peer-requests", settings, connections, new ClockTime(clock));
@@ -61,7 +56,7 @@ public final class PeerRequests implements AutoCloseable {
      */
     public CompletableFuture<AbstractResponse> send(
             Node to, AbstractRequest.Builder<? extends AbstractRequest> request) {
-        return loop.send(connectionTo(to), request, TIMEOUTS, ClientResponse::responseBody, failure -> {
+        return loop.send(ids.of(to), request, TIMEOUTS, ClientResponse::responseBody, failure -> {
             RuntimeException cause = failure.cause();
             return cause != null
                     ? cause
@@ -70,15 +65,6 @@ public final class PeerRequests implements AutoCloseable {
                             "No response to " + request.apiKey() + " from node " + to
                                     + ": the connection was lost or could not be established; retry");
         });
-    }
-
-    /** The client has one connection for each ID, and would keep using the one to a node's previous address. */
-    private synchronized Node connectionTo(Node node) {
-        return byAddress.computeIfAbsent(
-                new Node(node.id(), node.host(), node.port()),
-                added -> usedIds.add(added.id())
-                        ? added
-                        : new Node(Integer.MAX_VALUE - byAddress.size(), added.host(), added.port()));
     }
 
     /** Fails the requests that are in flight. */

@@ -58,7 +58,7 @@ public final class PeerSockets {
                 requestTimeoutMs,
                 "freshet-raft");
         channel.start();
-        return channel;
+        return new RedirectingChannel(channel, new ConnectionIds()::of);
     }
 
     /**

@@ -58,6 +58,7 @@ public final class RaftMetadataLog implements MetadataLog {
     private final LeaderContactChannel channel;
     private final LeaderHintChannel named;
     private final Metrics metrics = new Metrics();
+    private final Map<Node, Node> redirects = new ConcurrentHashMap<>();
     private final RaftEnvironment environment;
     private final TransferRetainingLog raftLog;
     private final LogHistory history;
@@ -83,7 +84,7 @@ public final class RaftMetadataLog implements MetadataLog {
                 settings.quorumConfig().requestTimeoutMs(),
                 this::voterIds,
                 this::onLeaderLoss);
-        this.channel = new LeaderContactChannel(channel, clock, loss);
+        this.channel = new LeaderContactChannel(new RedirectingChannel(channel, this::redirected), clock, loss);
         this.environment = environment;
         LogContext context =
                 new LogContext("[metadata node=" + settings.nodeId().orElse(-1) + "] ");
@@ -178,6 +179,20 @@ public final class RaftMetadataLog implements MetadataLog {
 
     @Override
     public Optional<Node> voter(int voterId) {
+        return recordedVoter(voterId).map(this::redirected);
+    }
+
+    @Override
+    public void redirect(Node recorded, Node actual) {
+        redirects.put(recorded, actual);
+    }
+
+    private Node redirected(Node recorded) {
+        return redirects.getOrDefault(recorded, recorded);
+    }
+
+    @Override
+    public Optional<Node> recordedVoter(int voterId) {
         return client.voterNode(voterId, channel.listenerName());
     }
 
@@ -187,7 +202,7 @@ public final class RaftMetadataLog implements MetadataLog {
      */
     @Override
     public Optional<Node> place(int nodeId) {
-        return voter(nodeId).or(() -> channel.place(nodeId));
+        return voter(nodeId).or(() -> channel.place(nodeId).map(this::redirected));
     }
 
     @Override

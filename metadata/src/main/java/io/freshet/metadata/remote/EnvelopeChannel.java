@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.log.ClockTime;
+import io.freshet.metadata.log.ConnectionIds;
 import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.rpc.SendLoop;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.requests.EnvelopeResponse;
 /** Sends each command in an ENVELOPE request to the other node's controller listener. */
 public final class EnvelopeChannel implements CommandChannel {
     private final SendLoop loop;
+    private final ConnectionIds ids = new ConnectionIds();
 
     /** Starts the channel. */
     public EnvelopeChannel(EnvelopeSettings settings, Clock clock) {
@@ -32,7 +34,7 @@ public final class EnvelopeChannel implements CommandChannel {
     @Override
     public CompletableFuture<ByteBuffer> send(Node to, ByteBuffer command, long timeoutMs) {
         return loop.send(
-                to,
+                ids.of(to),
                 EnvelopeProtocol.METADATA_COMMAND.wrap(List.of(command)),
                 new SendLoop.Timeouts(timeoutMs, timeoutMs),
                 response -> dataOf(to, (EnvelopeResponse) response.responseBody()),

@@ -54,6 +54,12 @@ public record DiskQueries(QuorumNode node, Supplier<Report> own, Optional<PeerRe
         });
     }
 
+    /** Whether that voter of this cluster responds at that address, which needs no leader. Never fails. */
+    public CompletableFuture<Boolean> responds(Node voter) {
+        return peers.map(requests -> query(requests, voter).handle((report, error) -> error == null))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
     private CompletableFuture<Report> query(PeerRequests requests, Node voter) {
         return requests.send(voter, new Recipient(node.clusterId(), voter.id()).envelope(PeerRequest.about(SUBJECT)))
                 .thenApply(response -> Peers.read((EnvelopeResponse) response, voter.id(), Report.class)

@@ -188,6 +188,12 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                         nodeId,
                         "Node " + nodeId + ": " + fault,
                         "Correct the node's configuration, and restart it")));
+        report.notes()
+                .forEach(note -> problems.add(Problem.note(
+                        "setting",
+                        nodeId,
+                        "Node " + nodeId + ": " + note,
+                        "Restart the node after you change its configuration")));
         return problems;
     }
 
