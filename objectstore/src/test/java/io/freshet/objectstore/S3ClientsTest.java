@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.freshet.common.ErrorKind;
+import io.freshet.common.proxy.ProxyFallback;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.testing.RawServer;
@@ -173,21 +174,22 @@ class S3ClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lean", "sdk"})
-    void bothKeepTheDirectRouteIfTheProxyForHttpsFails(String client) throws IOException {
+    void bothTryTheDirectRouteOfAnExistingClusterIfTheProxyForHttpsFails(String client) throws IOException {
         try (RawServer proxy = new RawServer();
                 RawServer s3 = new RawServer()) {
+            ProxyFallback.setAllowed(true);
             System.setProperty("https.proxyHost", "127.0.0.1");
             System.setProperty("https.proxyPort", Integer.toString(proxy.port()));
             try (StoreDriver driver = fixture.s3(
                     "s3://b?pathStyle=true&endpoint=https://127.0.0.1:" + s3.port() + "&client=" + client, "a", "b")) {
                 driver.read("k", 0, ByteBuffer.allocate(1));
                 proxy.accept().close();
-                s3.accept(); // the probe
                 assertThat(s3.accept().getInputStream().read())
                         .as("the type of a TLS handshake")
                         .isEqualTo(22);
             }
         } finally {
+            System.clearProperty(ProxyFallback.PROPERTY);
             System.clearProperty("https.proxyHost");
             System.clearProperty("https.proxyPort");
         }

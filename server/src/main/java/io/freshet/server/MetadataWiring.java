@@ -13,6 +13,7 @@ import io.freshet.broker.config.ConfigFaults;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.GuardPlugins;
 import io.freshet.broker.config.KafkaSettings;
+import io.freshet.broker.config.OverriddenKeys;
 import io.freshet.broker.config.QuorumSettings;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.controller.LeaderForwarder;
@@ -20,6 +21,7 @@ import io.freshet.broker.controller.QuorumApis;
 import io.freshet.broker.feature.LowDisks;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
+import io.freshet.common.proxy.ProxyFallback;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
@@ -74,6 +76,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.metrics.Metrics;
@@ -83,9 +86,12 @@ import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.raft.NetworkChannel;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts this node's part of the quorum, and registers its broker. */
 public final class MetadataWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataWiring.class);
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
     /** The other nodes may need a waiting node for a majority, so stopping it would not help. */
@@ -199,12 +205,15 @@ public final class MetadataWiring {
                 new VoterLocator(config.nodeId(), quorum, node, voter -> disks().responds(voter), runtime.clock());
         disks = new DiskQueries(
                 node,
-                () -> new LowDisks.Report(space.low(), faults.all(), voters.differences(), hasQuotaCallback),
+                () -> new LowDisks.Report(space.low(), allFaults(), voters.differences(), hasQuotaCallback),
                 peers,
                 runtime.scheduler());
         opened.add(
                 "voter locator", runtime.scheduler().scheduleRepeatedly(VoterLocator.PERIOD_MS, voters::poll)::cancel);
         node.addListener((delta, image) -> configurations.set(image.configs()));
+        node.ready()
+                .thenRun(() -> OverriddenKeys.of(config.nodeId(), config.values(), node.image())
+                        .forEach(LOG::warn));
         listener.ifPresent(bound -> {
             users.follow(() -> node.image().scram());
             node.addListener(tokens);
@@ -229,6 +238,11 @@ public final class MetadataWiring {
                 "metadata mirror",
                 () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
         return node;
+    }
+
+    private List<String> allFaults() {
+        return Stream.concat(faults.all().stream(), ProxyFallback.problems().stream())
+                .toList();
     }
 
     ConfigFaults faults() {

@@ -5,10 +5,12 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.proxy.ProxyFallback;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.metadata.DirectoryOrigin;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.FencingStore;
 import io.freshet.objectstore.ObjectStore;
@@ -110,6 +112,7 @@ public final class StorageWiring {
 
     /** Opens the store without sending a request. */
     FencingStore openUnchecked() {
+        ProxyFallback.setAllowed(DirectoryOrigin.isEarlierRelease(config.metadataDirectory()));
         ObjectStore store = ObjectStores.open(
                 config.storageUri(), runtime.meters(), runtime.clock(), runtime.scheduler(), runtime.randomness());
         return FencingStore.over(store, config.nodeId(), runtime.scheduler(), runtime.meters());

@@ -36,14 +36,22 @@ final class ObservingBroker implements AutoCloseable {
             MetadataFormat.formatObserver(directory, clusterId, nodeId, Uuid.randomUuid());
         }
         ServerConfig config = ServerConfig.of(Map.of(
-                "process.roles", "broker",
-                "node.id", Integer.toString(nodeId),
-                "listeners", "PLAINTEXT://127.0.0.1:0",
-                "controller.listener.names", "CONTROLLER",
-                "listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-                key, controllers,
-                "controller.quorum.fetch.timeout.ms", "1200",
-                "log.dirs", directory.toString()));
+                "process.roles",
+                "broker",
+                "node.id",
+                Integer.toString(nodeId),
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "controller.listener.names",
+                "CONTROLLER",
+                "listener.security.protocol.map",
+                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+                key,
+                controllers,
+                "controller.quorum.fetch.timeout.ms",
+                "1200",
+                "log.dirs",
+                directory.toString()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         this.runtime = new NodeRuntime(
                 Clock.system(),

@@ -4,6 +4,7 @@ package io.freshet.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.Expects;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -74,10 +75,29 @@ class VoterAddressesIT {
                                 .satisfiesExactly(
                                         ids -> assertThat(ids)
                                                 .contains("lists the nodes [1, 2], but the voters are [1, 2, 3]"),
-                                        address -> assertThat(address)
-                                                .contains("lists voter 2 at 127.0.0.1:" + oldPort)));
+                                        address ->
+                                                assertThat(address).contains("lists voter 2 at 127.0.0.1:" + oldPort)));
                 assertThat(Controllers.changes(broker.node)).contains(1, 2);
             }
+        }
+    }
+
+    @Test
+    @Expects("controller.listener.names begins with OTHER")
+    void aRenamedListenerIsReportedWithItsKey() {
+        try (Controllers controllers = new Controllers(directory, settings)) {
+            controllers.startVoters(2);
+            controllers.commit(1);
+            List.of(1, 2).forEach(controllers::stop);
+            settings.put(
+                    "listeners", "OTHER://127.0.0.1:" + controllers.place(1).controllerPort());
+            settings.put("controller.listener.names", "OTHER");
+            settings.put("listener.security.protocol.map", "OTHER:PLAINTEXT");
+            controllers.start(1);
+            assertThat(controllers.node(1).fault())
+                    .succeedsWithin(Controllers.TIMEOUT)
+                    .asString()
+                    .contains("controller.listener.names begins with OTHER");
         }
     }
 
@@ -93,8 +113,10 @@ class VoterAddressesIT {
         for (int id : IDS) {
             for (int voter : IDS) {
                 await().atMost(Controllers.TIMEOUT)
-                        .untilAsserted(() -> assertThat(
-                                        controllers.node(id).recordedVoter(voter).map(Node::port))
+                        .untilAsserted(() -> assertThat(controllers
+                                        .node(id)
+                                        .recordedVoter(voter)
+                                        .map(Node::port))
                                 .contains(controllers.place(voter).controllerPort()));
             }
         }
@@ -107,9 +129,9 @@ class VoterAddressesIT {
                     .until(() -> Controllers.changes(broker.node).contains(change));
             Controllers.get(broker.node.controller().barrier());
             await().atMost(Controllers.TIMEOUT)
-                    .untilAsserted(() -> assertThat(
-                                    broker.wiring.disks().ofThisNode().notes())
-                            .isEmpty());
+                    .untilAsserted(
+                            () -> assertThat(broker.wiring.disks().ofThisNode().notes())
+                                    .isEmpty());
         }
     }
 }

@@ -4,6 +4,8 @@ package io.freshet.cli.storage;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.proxy.ProxyFallback;
+import io.freshet.metadata.DirectoryOrigin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -35,9 +37,12 @@ final class StoreOption {
         if (bucket != null) {
             return Optional.of(bucket);
         }
-        return config == null
-                ? Optional.empty()
-                : Optional.of(ServerConfig.load(config, Map.of()).storageUri());
+        if (config == null) {
+            return Optional.empty();
+        }
+        ServerConfig server = ServerConfig.load(config, Map.of());
+        ProxyFallback.setAllowed(DirectoryOrigin.isEarlierRelease(server.metadataDirectory()));
+        return Optional.of(server.storageUri());
     }
 
     /** The same for a command that cannot do without. */

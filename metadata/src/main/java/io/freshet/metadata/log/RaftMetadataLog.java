@@ -136,6 +136,19 @@ public final class RaftMetadataLog implements MetadataLog {
             faultSink.accept(rejected);
             return rejected;
         }
+        // Kafka's client has no exception type for a voter that lacks the listener.
+        if (fault instanceof IllegalArgumentException
+                && String.valueOf(fault.getMessage()).contains(" and listener " + channel.listenerName())) {
+            FreshetException renamed = new FreshetException(
+                    ErrorKind.INVALID,
+                    "controller.listener.names begins with "
+                            + channel.listenerName().value()
+                            + ", but a voter has not recorded a listener of that name. Restore the previous name. To"
+                            + " rename it, first restart each controller with the new name as a second listener",
+                    fault);
+            faultSink.accept(renamed);
+            return renamed;
+        }
         LOG.error("The metadata log stopped: {}; restart this node", message, fault);
         faultSink.accept(fault);
         return new FreshetException(ErrorKind.INTERNAL, "The metadata log stopped: " + message, fault);
@@ -323,6 +336,10 @@ public final class RaftMetadataLog implements MetadataLog {
         if (PeerListeners.hasIncomplete(request)) {
             return CompletableFuture.failedFuture(
                     new FreshetException(ErrorKind.INVALID, "Each listener of a voter needs a name and a host"));
+        }
+        Optional<ApiMessage> rejection = OwnRequests.rejection(request, nodeId());
+        if (rejection.isPresent()) {
+            return CompletableFuture.completedFuture(rejection.get());
         }
         if (request instanceof FetchSnapshotRequestData fetch) {
             return snapshots.respond(fetch, fromStart -> handle(fromStart, apiVersion, listener));

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.message.BeginQuorumEpochResponseData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData;
+import org.apache.kafka.common.message.UpdateRaftVoterResponseData;
 import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -67,6 +68,11 @@ final class VoterChangeChannel implements NetworkChannel {
 
     private RaftResponse.Inbound received(RaftResponse.Inbound response) {
         ApiMessage data = response.data();
+        // The leader changes one voter at a time. The client retries either way, but would log this as an error.
+        if (data instanceof UpdateRaftVoterResponseData update
+                && update.errorCode() == Errors.REQUEST_TIMED_OUT.code()) {
+            update.setErrorCode(Errors.BROKER_NOT_AVAILABLE.code());
+        }
         return data instanceof BeginQuorumEpochResponseData heard
                 ? new RaftResponse.Inbound(
                         response.correlationId(),

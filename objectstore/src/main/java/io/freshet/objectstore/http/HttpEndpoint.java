@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.http;
 
+import io.freshet.common.proxy.HttpProxy;
 import io.freshet.common.runtime.Clock;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -24,8 +25,7 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param proxy null for direct connections
      * @param timeout of a request, besides one second for each MiB that it transfers
      */
-    public HttpEndpoint(
-            URI url, HttpOrigin.@Nullable Proxy proxy, String threadName, int maxConnections, Duration timeout) {
+    public HttpEndpoint(URI url, @Nullable HttpProxy proxy, String threadName, int maxConnections, Duration timeout) {
         boolean isSecure = url.getScheme().equals("https");
         int port = url.getPort() >= 0 ? url.getPort() : isSecure ? 443 : 80;
         this.url = url;

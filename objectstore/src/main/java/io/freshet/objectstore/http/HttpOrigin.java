@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.http;
 
+import io.freshet.common.proxy.HttpProxy;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record HttpOrigin(
         InetSocketAddress address,
         @Nullable SslContext tls,
-        @Nullable Proxy proxy,
+        @Nullable HttpProxy proxy,
         HostAddresses addresses) {
     private static final int MIN_READ_BYTES = 2 << 10;
     private static final int FIRST_READ_BYTES = 16 << 10;
@@ -43,31 +44,19 @@ public record HttpOrigin(
 
     private static final int CONNECT_TIMEOUT_MS = 5_000;
 
-    public HttpOrigin(InetSocketAddress address, @Nullable SslContext tls, @Nullable Proxy proxy) {
+    public HttpOrigin(InetSocketAddress address, @Nullable SslContext tls, @Nullable HttpProxy proxy) {
         this(address, tls, proxy, HostAddresses.of(proxy == null ? address.getHostString() : proxy.host()));
     }
 
-    /** An HTTP proxy that supports CONNECT. */
-    public record Proxy(
-            String host,
-            int port,
-            @Nullable String user,
-            @Nullable String password) {
-        private HttpProxyHandler newHandler(InetAddress peer) {
-            InetSocketAddress address = new InetSocketAddress(peer, port);
-            return user == null || password == null
-                    ? new HttpProxyHandler(address)
-                    : new HttpProxyHandler(address, user, password);
-        }
-
-        @Override
-        public String toString() {
-            return host + ":" + port;
-        }
+    private static HttpProxyHandler newTunnel(HttpProxy proxy, InetAddress peer) {
+        InetSocketAddress address = new InetSocketAddress(peer, proxy.port());
+        return proxy.user() == null || proxy.password() == null
+                ? new HttpProxyHandler(address)
+                : new HttpProxyHandler(address, proxy.user(), proxy.password());
     }
 
     ChannelFuture connect(EventLoop loop, InetAddress peer, ChannelHandler connection) {
-        HttpProxyHandler tunnel = proxy == null ? null : proxy.newHandler(peer);
+        HttpProxyHandler tunnel = proxy == null ? null : newTunnel(proxy, peer);
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)

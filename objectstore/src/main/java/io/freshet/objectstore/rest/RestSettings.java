@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.rest;
 
-import io.freshet.objectstore.http.HttpOrigin;
-import io.freshet.objectstore.http.RouteChoice;
+import io.freshet.common.proxy.HttpProxy;
+import io.freshet.common.proxy.RouteChoice;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -37,8 +37,9 @@ public record RestSettings(
         return name;
     }
 
-    HttpOrigin.@Nullable Proxy proxyFor(URI url) {
+    @Nullable
+    HttpProxy proxyFor(URI url) {
         return RouteChoice.of(RouteChoice.Client.GOOGLE_OR_AZURE, url, environment, System.getProperties())
-                .selectOrPrevious();
+                .selectOrConfigured();
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.s3;
 
-import io.freshet.objectstore.http.HttpOrigin;
-import io.freshet.objectstore.http.ProxyVariables;
+import io.freshet.common.proxy.HttpProxy;
+import io.freshet.common.proxy.ProxyVariables;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +57,7 @@ public final class IdentityRoutes implements SdkHttpService {
         private SdkHttpClient clientFor(SdkHttpRequest request) {
             ProxyConfiguration.Builder route =
                     ProxyConfiguration.builder().useSystemPropertyValues(false).useEnvironmentVariableValues(false);
-            HttpOrigin.Proxy proxy = ProxyRoutes.choice(request, environment).select();
+            HttpProxy proxy = ProxyRoutes.choice(request, environment).select();
             if (proxy != null) {
                 route.endpoint(URI.create("http://" + proxy.host() + ":" + proxy.port()))
                         .username(proxy.user())

@@ -2,18 +2,22 @@
 package io.freshet.objectstore.s3;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.proxy.HttpProxy;
+import io.freshet.common.proxy.ProxyVariables;
+import io.freshet.common.proxy.RouteChoice;
+import io.freshet.common.proxy.RouteProbe.Reach;
+import io.freshet.common.proxy.RouteProbe.Result;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.objectstore.driver.Body;
+import io.freshet.objectstore.http.ConnectionErrors;
 import io.freshet.objectstore.http.HttpCall;
-import io.freshet.objectstore.http.HttpOrigin;
 import io.freshet.objectstore.http.HttpPool;
 import io.freshet.objectstore.http.HttpReply;
-import io.freshet.objectstore.http.ProxyVariables;
-import io.freshet.objectstore.http.RouteChoice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -38,11 +42,9 @@ final class ProxyRoutes implements SdkAsyncHttpClient {
     }
 
     /** The first call for a host can block. */
-    static HttpOrigin.@Nullable Proxy proxyFor(SdkHttpRequest request) {
+    static @Nullable HttpProxy proxyFor(SdkHttpRequest request) {
         RouteChoice choice = choice(request, System.getenv());
-        return request.method() == SdkHttpMethod.HEAD
-                ? choice.select(() -> isAccepted(request, choice.configured()))
-                : choice.select();
+        return request.method() == SdkHttpMethod.HEAD ? choice.select(route -> probe(request, route)) : choice.select();
     }
 
     static RouteChoice choice(SdkHttpRequest request, Map<String, String> environment) {
@@ -56,7 +58,7 @@ final class ProxyRoutes implements SdkAsyncHttpClient {
     }
 
     /** A signed request also detects a proxy's untrusted certificate, and a bucket policy that requires a VPC endpoint. */
-    private static boolean isAccepted(SdkHttpRequest signed, HttpOrigin.@Nullable Proxy route) {
+    private static Result probe(SdkHttpRequest signed, @Nullable HttpProxy route) {
         try (HttpPool pool = new HttpPool("freshet-s3-route", 1, PROBE_TIMEOUT, Clock.system())) {
             HttpCall call = new HttpCall(
                     RequestTemplate.originOf(signed, route),
@@ -66,9 +68,11 @@ final class ProxyRoutes implements SdkAsyncHttpClient {
                     PROBE_TIMEOUT,
                     any -> true);
             HttpReply reply = Waiting.on("The probe of a route", PROBE_TIMEOUT.multipliedBy(2), pool.send(call));
-            return reply.isSuccess() || reply.status() == 404;
+            return reply.isSuccess() || reply.status() == 404
+                    ? Result.ACCEPTED
+                    : new Result(Reach.REJECTED, "a signed request got status " + reply.status());
         } catch (FreshetException e) {
-            return false;
+            return new Result(Reach.NONE, ConnectionErrors.describe(Objects.requireNonNullElse(e.getCause(), e)));
         }
     }
 
@@ -83,7 +87,7 @@ final class ProxyRoutes implements SdkAsyncHttpClient {
     }
 
     private SdkAsyncHttpClient clientFor(SdkHttpRequest request) {
-        HttpOrigin.Proxy proxy = proxyFor(request);
+        HttpProxy proxy = proxyFor(request);
         return proxy == null
                 ? direct
                 : clients.apply(explicit()

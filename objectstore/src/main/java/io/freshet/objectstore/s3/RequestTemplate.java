@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.s3;
 
+import io.freshet.common.proxy.HttpProxy;
 import io.freshet.objectstore.http.HttpOrigin;
 import io.freshet.objectstore.http.RestRequest;
 import io.freshet.objectstore.http.TlsChoice;
@@ -96,7 +97,7 @@ final class RequestTemplate<T extends Identity> {
         return originOf(prepared, ProxyRoutes.proxyFor(prepared));
     }
 
-    static HttpOrigin originOf(SdkHttpRequest prepared, HttpOrigin.@Nullable Proxy proxy) {
+    static HttpOrigin originOf(SdkHttpRequest prepared, @Nullable HttpProxy proxy) {
         return new HttpOrigin(
                 InetSocketAddress.createUnresolved(prepared.host(), prepared.port()),
                 prepared.protocol().equals("https") ? newTlsContext(prepared) : null,

@@ -3,6 +3,8 @@ package io.freshet.objectstore.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.common.proxy.HttpProxy;
+import io.freshet.common.proxy.ProxyVariables;
 import java.io.StringWriter;
 import java.util.Map;
 import java.util.Properties;
@@ -23,7 +25,7 @@ class ProxyVariablesTest {
     @Test
     void aProxyCanHaveAPassword() {
         assertThat(proxyFor("https", Map.of("https_proxy", "http://me:a%40b@proxy:3128/")))
-                .isEqualTo(new HttpOrigin.Proxy("proxy", 3128, "me", "a@b"));
+                .isEqualTo(new HttpProxy("proxy", 3128, "me", "a@b"));
     }
 
     @Test
@@ -78,7 +80,7 @@ class ProxyVariablesTest {
         assertThat(proxyFor("https", both)).isNull();
     }
 
-    private HttpOrigin.@Nullable Proxy proxyFor(String scheme, Map<String, String> environment) {
+    private @Nullable HttpProxy proxyFor(String scheme, Map<String, String> environment) {
         return ProxyVariables.proxyFor(scheme, HOST, environment, properties);
     }
 }

@@ -4,6 +4,11 @@ package io.freshet.objectstore.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.common.proxy.ProxyFallback;
+import io.freshet.common.proxy.RouteChoice;
+import io.freshet.common.proxy.RouteChoice.Client;
+import io.freshet.common.proxy.RouteProbe.Reach;
+import io.freshet.common.proxy.RouteProbe.Result;
 import io.freshet.objectstore.testing.LoopbackServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RouteChoiceTest {
     private volatile int status = 200;
@@ -30,8 +36,24 @@ class RouteChoiceTest {
         proxy.close();
     }
 
-    private RouteChoice choice(RouteChoice.Client client, String scheme, int port, String variable) {
+    private RouteChoice choice(Client client, String scheme, int port, String variable) {
         return RouteChoice.of(client, scheme, "127.0.0.1", port, Map.of(variable, proxy.address()), properties);
+    }
+
+    private RouteChoice ofExistingCluster(Client client, String scheme, int port, String variable) {
+        properties.setProperty(ProxyFallback.PROPERTY, "true");
+        return choice(client, scheme, port, variable);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNewClusterNeverBypassesItsProxy(Client client) {
+        for (String variable : new String[] {"HTTP_PROXY", "HTTPS_PROXY"}) {
+            assertThat(choice(client, "https", server.port(), variable).select(route -> {
+                        throw new AssertionError("probed " + route);
+                    }))
+                    .hasToString(proxy.address());
+        }
     }
 
     @ParameterizedTest
@@ -41,30 +63,51 @@ class RouteChoiceTest {
         "GOOGLE_OR_AZURE, https, HTTPS_PROXY, false",
         "GOOGLE_OR_AZURE, https, HTTP_PROXY, true",
         "GOOGLE_OR_AZURE, http, HTTP_PROXY, true",
-        "CATALOG, https, HTTPS_PROXY, true",
-        "CATALOG, http, HTTP_PROXY, true"
+        "SERVICE, https, HTTPS_PROXY, true",
+        "SERVICE, http, HTTP_PROXY, true"
     })
-    void aWorkingRouteSurvivesTheUpgrade(RouteChoice.Client client, String scheme, String variable, boolean isDirect) {
-        assertThat(choice(client, scheme, server.port(), variable).select() == null)
+    void aFailingProxyIsBypassedOnlyWhereEarlierReleasesDid(
+            Client client, String scheme, String variable, boolean isDirect) {
+        RouteChoice choice = ofExistingCluster(client, scheme, server.port(), variable);
+        assertThat(choice.select(route -> route == null ? Result.ACCEPTED : new Result(Reach.NONE, "down")) == null)
                 .isEqualTo(isDirect);
     }
 
     @Test
-    void aRouteThatTheServerAcceptsIsKept() {
-        RouteChoice choice = choice(RouteChoice.Client.AWS, "https", server.port(), "HTTPS_PROXY");
-        assertThat(choice.select(() -> true)).hasToString(proxy.address());
-        assertThat(choice.select(() -> false)).hasToString(proxy.address());
+    void anExistingClusterPrefersAWorkingProxyAndKeepsIt() {
+        RouteChoice choice = ofExistingCluster(Client.SERVICE, "http", server.port(), "HTTP_PROXY");
+        assertThat(choice.select()).hasToString(proxy.address());
+        status = 502;
+        assertThat(choice.select()).hasToString(proxy.address());
     }
 
     @Test
-    void anOutageSelectsNoRouteAndTheOnlyOneIsUsed() throws IOException {
+    void aBypassIsReportedWithItsCause() {
+        status = 407;
+        assertThat(ofExistingCluster(Client.SERVICE, "http", server.port(), "HTTP_PROXY")
+                        .select())
+                .isNull();
+        assertThat(ProxyFallback.problems())
+                .anySatisfy(problem -> assertThat(problem)
+                        .contains(proxy.address() + " (the proxy responded with status 407)", "connects directly"));
+    }
+
+    @Test
+    void aRejectionOnBothRoutesIsNotTheFaultOfTheProxy() {
+        assertThat(ofExistingCluster(Client.AWS, "https", server.port(), "HTTPS_PROXY")
+                        .select(route -> new Result(Reach.REJECTED, "status 403")))
+                .hasToString(proxy.address());
+    }
+
+    @Test
+    void anOutageSelectsNoRoute() throws IOException {
         try (Socket notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            RouteChoice choice = choice(RouteChoice.Client.CATALOG, "http", notListening.getLocalPort(), "HTTP_PROXY");
+            RouteChoice choice = ofExistingCluster(Client.SERVICE, "http", notListening.getLocalPort(), "HTTP_PROXY");
             for (int failure : new int[] {403, 407, 502}) {
                 status = failure;
-                assertThatThrownBy(choice::select).hasMessageContaining(proxy.address() + " or directly");
-                assertThat(choice.selectOrPrevious()).isNull();
+                assertThatThrownBy(choice::select).hasMessageContaining("status " + failure + ") or directly");
+                assertThat(choice.selectOrConfigured()).hasToString(proxy.address());
             }
             status = 404;
             assertThat(choice.select()).hasToString(proxy.address());
@@ -72,10 +115,15 @@ class RouteChoiceTest {
     }
 
     @Test
-    void anInvalidPortDoesNotPreventAStart() {
+    void anInvalidPortStopsOnlyANewCluster() {
         properties.putAll(Map.of("https.proxyHost", "127.0.0.1", "https.proxyPort", ""));
-        assertThat(choice(RouteChoice.Client.AWS, "https", server.port(), "OTHER")
+        assertThat(ofExistingCluster(Client.AWS, "https", server.port(), "OTHER")
                         .select())
                 .isNull();
+        assertThat(ProxyFallback.problems()).anyMatch(problem -> problem.startsWith("Ignoring https.proxyHost"));
+
+        properties.setProperty(ProxyFallback.PROPERTY, "false");
+        assertThatThrownBy(() -> choice(Client.AWS, "https", server.port(), "OTHER"))
+                .hasMessageContaining("Cannot use https.proxyHost");
     }
 }

@@ -71,9 +71,7 @@ public final class VoterLocator {
         boolean hasLeader = contactNs.isPresent() && !isLeaderless;
         for (Node recorded : otherVoters()) {
             Search last = searches.get(recorded);
-            boolean isInDoubt = isLeaderless
-                    || !isListed(recorded)
-                    || !isInUse(recorded);
+            boolean isInDoubt = isLeaderless || !isListed(recorded) || !isInUse(recorded);
             boolean isDue = !hasLeader || last == null || nowNs - last.endNs > QUIET_NS;
             if (isInDoubt && isDue && searching.add(recorded.id())) {
                 search(recorded);

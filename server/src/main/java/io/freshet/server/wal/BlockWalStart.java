@@ -103,6 +103,9 @@ public final class BlockWalStart implements AutoCloseable {
                     : present.sizeBytes();
             fitted = settings.beside(blockWalBytes, config.tailCacheBytes(), opensS3);
         }
+        if (runsBlock && verdict == BlockWalVerdict.CONTINUE) {
+            warnIfResized(found.ringSizeBytes());
+        }
         if (known.mayHoldRecords() && discarded.contains(known.word())) {
             LOG.warn(
                     "Discarding the records of block WAL {} as requested by {}, except those that {} "
@@ -143,6 +146,20 @@ public final class BlockWalStart implements AutoCloseable {
                 ? BlockWalDevice.claim(
                         ready, owner, known.mark() == null ? 0 : known.mark().generation())
                 : BlockWalDevice.format(ready, owner, runtime.randomness());
+    }
+
+    /** A raw device has its own size, and a ring is slightly smaller than its file. */
+    private void warnIfResized(long ringSizeBytes) {
+        long configuredBytes = config.wal().blockCapacityBytes();
+        if (Files.isRegularFile(path) && Math.abs(configuredBytes - ringSizeBytes) >= 1 << 20) {
+            LOG.warn(
+                    "{} is {}, but the block WAL keeps its capacity of {} bytes. To resize it, stop the broker with"
+                            + " SIGTERM, check that it logs 'Stopped', and move {} aside",
+                    FreshetKeys.WAL_CAPACITY_BYTES,
+                    configuredBytes,
+                    ringSizeBytes,
+                    path);
+        }
     }
 
     /** The device, made if there is none, and as large as configured. */

@@ -3,9 +3,9 @@ package io.freshet.schemas.formats.client;
 
 import io.freshet.common.runtime.Threads;
 import java.io.IOException;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,7 +24,6 @@ import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
-import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.HttpEntity;
@@ -39,8 +38,8 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client that connects to the next address of a name if one fails, which the JDK's does not. It uses Java's proxy
- * properties, follows no redirects, and bounds the size and the total time of each response. Thread-safe.
+ * An HTTP client that connects to the next address of a name if one fails, which the JDK's does not. It uses the configured
+ * proxy, follows no redirects, and bounds the size and the total time of each response. Thread-safe.
  */
 public final class BoundedHttp implements AutoCloseable {
     static final int MAX_BODY_BYTES = 4 << 20;
@@ -63,6 +62,10 @@ public final class BoundedHttp implements AutoCloseable {
     }
 
     BoundedHttp(@Nullable SSLContext tls, DnsResolver resolver) {
+        this(tls, resolver, new ServiceRoutes(System.getenv(), System.getProperties()));
+    }
+
+    BoundedHttp(@Nullable SSLContext tls, DnsResolver resolver, ServiceRoutes routes) {
         Http1Config limits = Http1Config.custom()
                 .setMaxLineLength(32 << 10)
                 .setMaxHeaderCount(128)
@@ -84,7 +87,8 @@ public final class BoundedHttp implements AutoCloseable {
                 .setMaxConnTotal(MAX_REQUESTS);
         CloseableHttpClient plain = HttpClients.custom()
                 .setConnectionManager(connections.build())
-                .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+                .setRoutePlanner(routes)
+                .setDefaultCredentialsProvider(routes)
                 .disableRedirectHandling()
                 .disableAutomaticRetries()
                 .disableContentCompression()
@@ -105,7 +109,7 @@ public final class BoundedHttp implements AutoCloseable {
         request.setEntity(body == null ? null : new ByteArrayEntity(body, null));
         request.setConfig(RequestConfig.custom()
                 .setConnectTimeout(Timeout.ofMilliseconds(timeout.toMillis() / CONNECTS_PER_TIMEOUT + 1))
-                .setAuthenticationEnabled(false)
+                .setTargetPreferredAuthSchemes(List.of())
                 .setProtocolUpgradeEnabled(false)
                 .build());
         HttpClientContext context = HttpClientContext.create();

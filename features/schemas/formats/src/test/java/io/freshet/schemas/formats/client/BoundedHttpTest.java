@@ -13,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +49,32 @@ class BoundedHttpTest {
         } finally {
             good.stop(0);
             bad.stop(0);
+        }
+    }
+
+    @Test
+    void requestsUseTheProxyOfTheEnvironmentWithItsPassword() throws Exception {
+        HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        proxy.createContext("/", exchange -> {
+            boolean isKnown = "Basic dTpw".equals(exchange.getRequestHeaders().getFirst("Proxy-Authorization"));
+            exchange.getResponseHeaders().add("Proxy-Authenticate", "Basic realm=\"p\"");
+            exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"registry\"");
+            exchange.sendResponseHeaders(isKnown ? 401 : 407, -1);
+            exchange.close();
+        });
+        proxy.start();
+        InMemoryDnsResolver names = new InMemoryDnsResolver();
+        names.add("127.0.0.1", proxy.getAddress().getAddress());
+        ServiceRoutes routes = new ServiceRoutes(
+                Map.of("HTTP_PROXY", "u:p@127.0.0.1:" + proxy.getAddress().getPort()), new Properties());
+        try (BoundedHttp client = new BoundedHttp(null, names, routes)) {
+            URI url = URI.create("http://registry.invalid/subjects");
+            assertThat(client.send(url, Map.of(), new byte[1], Duration.ofMinutes(1))
+                            .status())
+                    .as("the registry's own status")
+                    .isEqualTo(401);
+        } finally {
+            proxy.stop(0);
         }
     }
 

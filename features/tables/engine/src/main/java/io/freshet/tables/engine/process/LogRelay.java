@@ -2,6 +2,7 @@
 package io.freshet.tables.engine.process;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.common.proxy.ProxyFallback;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,13 +29,17 @@ final class LogRelay {
     /** Returns when the child has ended. */
     static void copy(InputStream errors) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(errors, StandardCharsets.UTF_8))) {
-            lines.lines()
-                    .map(LogRelay::parse)
-                    .forEach(event -> LoggerFactory.getLogger(event.logger)
-                            .atLevel(event.level)
-                            .log(event.message.strip()));
+            lines.lines().map(LogRelay::parse).forEach(LogRelay::log);
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("The log stream of the child process was closed", e);
+        }
+    }
+
+    private static void log(Event event) {
+        if (event.logger.equals(ProxyFallback.class.getName())) {
+            ProxyFallback.report(event.message.strip()); // also a health problem of this node
+        } else {
+            LoggerFactory.getLogger(event.logger).atLevel(event.level).log(event.message.strip());
         }
     }
 

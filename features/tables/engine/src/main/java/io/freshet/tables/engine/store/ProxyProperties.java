@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.store;
 
-import io.freshet.objectstore.http.HttpOrigin;
-import io.freshet.objectstore.http.RouteChoice;
+import io.freshet.common.proxy.HttpProxy;
+import io.freshet.common.proxy.RouteChoice;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -14,25 +14,22 @@ import java.util.regex.Pattern;
 /** Applies the stores' rule for proxies to Iceberg's clients, unless their own proxy properties are set. Thread-safe. */
 public final class ProxyProperties {
     public static final ProxyProperties OF_PROCESS = new ProxyProperties(
-            System.getenv(), System.getProperties(), choice -> Optional.ofNullable(choice.selectOrPrevious()));
+            System.getenv(), System.getProperties(), choice -> Optional.ofNullable(choice.selectOrConfigured()));
 
     private static final Pattern ORIGIN =
             Pattern.compile("(https?)://(?:[^/]*@)?(\\[[^]]*]|[^/:?]+)(?::([0-9]{1,5}))?");
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
     private static final String REST = "rest.client.proxy.";
     private static final String S3 = "http-client.proxy-";
 
     private final Map<String, String> environment;
     private final Properties system;
-    private final Function<RouteChoice, Optional<HttpOrigin.Proxy>> selection;
+    private final Function<RouteChoice, Optional<HttpProxy>> selection;
 
     /** The settings are read once for each server. */
     private final Map<String, RouteChoice> routes = new ConcurrentHashMap<>();
 
     ProxyProperties(
-            Map<String, String> environment,
-            Properties system,
-            Function<RouteChoice, Optional<HttpOrigin.Proxy>> selection) {
+            Map<String, String> environment, Properties system, Function<RouteChoice, Optional<HttpProxy>> selection) {
         this.selection = selection;
         this.environment = environment;
         this.system = system;
@@ -42,7 +39,7 @@ public final class ProxyProperties {
         if (properties.containsKey(REST + "hostname")) {
             return;
         }
-        proxyFor(RouteChoice.Client.CATALOG, properties.getOrDefault("uri", "")).ifPresent(proxy -> {
+        proxyFor(RouteChoice.Client.SERVICE, properties.getOrDefault("uri", "")).ifPresent(proxy -> {
             properties.put(REST + "hostname", proxy.host());
             properties.put(REST + "port", Integer.toString(proxy.port()));
             if (proxy.user() != null && proxy.password() != null) {
@@ -57,7 +54,7 @@ public final class ProxyProperties {
             return;
         }
         String region = properties.getOrDefault("client.region", environment.getOrDefault("AWS_REGION", "us-east-1"));
-        Optional<HttpOrigin.Proxy> proxy = proxyFor(
+        Optional<HttpProxy> proxy = proxyFor(
                 RouteChoice.Client.AWS,
                 properties.getOrDefault("s3.endpoint", "https://s3." + region + ".amazonaws.com"));
         // Only Iceberg's own factory applies the user's settings for the client. AWS rotates its addresses in DNS.
@@ -67,7 +64,7 @@ public final class ProxyProperties {
                         .noneMatch(name -> name.startsWith("http-client.") || name.equals("client.factory"))) {
             properties.putIfAbsent("s3.client-factory-impl", ProxiedS3Clients.class.getName());
         }
-        String user = proxy.map(HttpOrigin.Proxy::user).orElse(null);
+        String user = proxy.map(HttpProxy::user).orElse(null);
         if (user != null) {
             if (properties.containsKey("client.factory")
                     || properties.putIfAbsent("s3.client-factory-impl", ProxiedS3Clients.class.getName()) != null) {
@@ -75,17 +72,16 @@ public final class ProxyProperties {
             }
             properties.put(ProxiedS3Clients.USER, user);
             properties.put(
-                    ProxiedS3Clients.PASSWORD,
-                    proxy.map(HttpOrigin.Proxy::password).orElse(""));
+                    ProxiedS3Clients.PASSWORD, proxy.map(HttpProxy::password).orElse(""));
         }
         properties.put(S3 + "use-system-property-values", "false");
         properties.put(S3 + "use-environment-variable-values", "false");
         proxy.ifPresent(found -> properties.put(S3 + "endpoint", "http://" + found));
     }
 
-    private Optional<HttpOrigin.Proxy> proxyFor(RouteChoice.Client client, String url) {
+    private Optional<HttpProxy> proxyFor(RouteChoice.Client client, String url) {
         Matcher origin = ORIGIN.matcher(url);
-        if (!origin.lookingAt() || LOOPBACK.matcher(origin.group(2)).matches()) {
+        if (!origin.lookingAt() || RouteChoice.isLoopback(origin.group(2))) {
             return Optional.empty();
         }
         int port = origin.group(3) == null ? -1 : Integer.parseInt(origin.group(3));
