@@ -191,6 +191,20 @@ class SchemasTest {
     }
 
     @Test
+    void aValueOfAnOlderProtobufVersionDoesNotRenameAColumnBack() throws IOException {
+        registry.register("orders", "PROTOBUF", "syntax = \"proto3\"; message M { int32 a = 1; int32 gone = 2; }");
+        registry.register("orders", "PROTOBUF", "syntax = \"proto3\"; message M { int32 b = 1; }");
+        PublishedTopic orders = topic("protobuf");
+        orders.settings.put("table.schema.subject", "orders");
+        orders.topic.add(0, null, new byte[] {8, 1});
+        orders.topic.add(0, null, new byte[] {8, 2, 16, 3});
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            orders.publish(warehouse);
+            assertThat(orders.rows(warehouse)).containsExactly("0/0 [b=1]", "0/1 [b=2, gone=3]");
+        }
+    }
+
+    @Test
     void aValueWithoutAnIdThatVersionsDecodeDifferentlyIsADeadLetter() throws IOException {
         registry.register("orders", "AVRO", record(field("a", "\"int\""), field("b", "\"int\"")));
         registry.register("orders", "AVRO", record(field("b", "\"int\""), field("a", "\"int\"")));

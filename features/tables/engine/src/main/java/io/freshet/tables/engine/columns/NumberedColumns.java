@@ -29,6 +29,7 @@ public final class NumberedColumns {
     private final List<Column> columns = new ArrayList<>();
     private final Map<Integer, Match> matches = new HashMap<>();
     private final Set<Integer> taken = new HashSet<>();
+    private final boolean mayRename;
 
     /**
      * @param position of the column in its struct; -1 if the field needs a new one
@@ -48,7 +49,9 @@ public final class NumberedColumns {
         }
     }
 
-    private NumberedColumns() {}
+    private NumberedColumns(boolean mayRename) {
+        this.mayRename = mayRename;
+    }
 
     private static boolean isNumbered(String key) {
         return key.equals(NumberedField.TYPE_KEY) || NumberedField.parse(key) != null;
@@ -67,16 +70,18 @@ public final class NumberedColumns {
             Map<Integer, Source> sources,
             Predicate<NestedField> hasChosenType) {
         Map<NestedField, String> keys = new LinkedHashMap<>();
+        boolean mayRename = true;
         for (NestedField field : wanted) {
             Source source = sources.get(field.fieldId());
             if (source != null && !source.name().equals(field.name()) && isNumbered(source.name())) {
                 keys.put(field, source.name());
+                mayRename &= source.mayRename();
             }
         }
         if (keys.isEmpty()) {
             return Map.of();
         }
-        NumberedColumns found = new NumberedColumns();
+        NumberedColumns found = new NumberedColumns(mayRename);
         for (int i = 0; i < have.size(); i++) {
             NestedField column = have.get(i);
             if (isCandidate.test(column)) {
@@ -101,7 +106,7 @@ public final class NumberedColumns {
         }
         take(
                 field,
-                wanted,
+                mayRename ? wanted : null,
                 column -> column.owners().stream()
                                 .anyMatch(owner -> owner.number() == wanted.number() && owner.hasSameMessage(wanted))
                         && fits.test(column, field));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.columns;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.iceberg.types.Type;
@@ -16,13 +17,25 @@ public record ValueSchema(@Nullable Type type, Map<Integer, Source> sources) {
     /** The key in {@code sources} of the full name and the aliases of an Avro record type. */
     public static final int RECORD_ID = -1;
 
+    /** The same schema, whose numbered fields fill their columns without renaming them. */
+    public ValueSchema withoutRenames() {
+        Map<Integer, Source> all = new HashMap<>(sources);
+        all.replaceAll((id, source) -> new Source(source.name, source.formerNames, source.declaration, false));
+        return new ValueSchema(type, all);
+    }
+
     /**
      * @param name in decoded values
      * @param formerNames of the field
      * @param declaration null in formats whose fields always go to the column of their name or number
+     * @param mayRename whether a numbered field gives its name to the column of its number
      */
     public record Source(
-            String name, Set<String> formerNames, @Nullable Declaration declaration) {
+            String name, Set<String> formerNames, @Nullable Declaration declaration, boolean mayRename) {
+        public Source(String name, Set<String> formerNames, @Nullable Declaration declaration) {
+            this(name, formerNames, declaration, true);
+        }
+
         public Source(String name, Set<String> formerNames) {
             this(name, formerNames, null);
         }

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * that fit yield the same row. A version is tried only if the schemas alone cannot decide that. Used by one thread.
  */
 final class Candidates {
-    static final String ADVICE = "Register the versions that the producers have used under a new subject, and set"
-            + " table.schema.subject to it; if they conflict, produce the records with schema IDs";
+    static final String ADVICE = "Register the versions that the producers have used under a new subject whose name"
+            + " does not end in -key or -value, and set table.schema.subject to it; if they conflict, delete that"
+            + " setting and produce the records with schema IDs";
 
     private final String subject;
     private final List<Version> newestFirst;
@@ -88,7 +89,7 @@ final class Candidates {
             }
         }
         expected = related.excludesNewer ? index : 0;
-        return chosen.value();
+        return index == 0 ? chosen.value() : chosen.supersededValue();
     }
 
     private @Nullable Reading read(Version version, byte[] bytes, boolean mustBeComplete) {

@@ -19,6 +19,11 @@ interface Encoding {
     interface Reading {
         DecodedValue value();
 
+        /** The value if the subject has a newer version, whose names the columns must keep. */
+        default DecodedValue supersededValue() {
+            return value();
+        }
+
         /** False if the bytes contain something that this version does not declare. */
         default boolean isComplete() {
             return true;

@@ -69,6 +69,9 @@ record JsonSchemaEncoding(Map<String, Set<String>> connectTypes, Decoder decoder
     @Override
     public Overlap overlap(Encoding older) {
         Map<String, Set<String>> other = ((JsonSchemaEncoding) older).connectTypes;
+        if (other.values().stream().flatMap(Set::stream).allMatch(keyword -> keyword.startsWith("$ref"))) {
+            return Overlap.SAME_ROW; // its values have no meaning beyond their JSON
+        }
         boolean isSame = connectTypes.entrySet().stream()
                 .allMatch(own -> own.getValue().equals(other.getOrDefault(own.getKey(), own.getValue())));
         return isSame ? Overlap.SAME_ROW : Overlap.UNKNOWN;
@@ -76,6 +79,6 @@ record JsonSchemaEncoding(Map<String, Set<String>> connectTypes, Decoder decoder
 
     @Override
     public Reading read(byte[] bytes) {
-        return new NamedReading(decoder.decode(bytes));
+        return new NamedReading(decoder.decode(bytes), Map.of());
     }
 }

@@ -4,8 +4,16 @@ package io.freshet.tables.engine.formats;
 import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.columns.ValueSchema.Declaration;
 import io.freshet.tables.engine.columns.ValueSchema.Source;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,15 +21,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A value whose fields are identified by name. Two versions yield the same row despite the changes that keep a column: an alias, a wider
- * integer, {@code bytes} for {@code string}, and another branch of a union. A missing field equals null.
+ * integer, {@code bytes} for {@code string}, another branch of a union, and a first logical type. A missing field equals null.
+ *
+ * @param formerTypes by the name of a union's branch, the branches of older versions that it replaces
  */
-record NamedReading(DecodedValue value) implements Encoding.Reading {
+record NamedReading(DecodedValue value, Map<String, Set<String>> formerTypes) implements Encoding.Reading {
     @Override
     public Optional<String> conflict(Encoding.Reading older) {
         Part own = Part.of(value);
@@ -33,11 +44,11 @@ record NamedReading(DecodedValue value) implements Encoding.Reading {
         return newer == null
                 || older == null
                 || newer.formerNames().contains(older.name())
-                || simpleName(newer).equals(simpleName(older));
+                || simpleName(newer.name()).equals(simpleName(older.name()));
     }
 
-    private static String simpleName(Source record) {
-        return record.name().substring(record.name().lastIndexOf('.') + 1);
+    static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
     }
 
     /** A value with what its schema declares about it. */
@@ -83,7 +94,7 @@ record NamedReading(DecodedValue value) implements Encoding.Reading {
         }
     }
 
-    private static @Nullable String conflict(Part newerPart, Part olderPart) {
+    private @Nullable String conflict(Part newerPart, Part olderPart) {
         Part newer = newerPart.branchFor(olderPart);
         Part older = olderPart.branchFor(newerPart);
         if (newer.value instanceof Map<?, ?> own && older.value instanceof Map<?, ?> other) {
@@ -96,10 +107,11 @@ record NamedReading(DecodedValue value) implements Encoding.Reading {
             }
             return found;
         }
-        return Objects.equals(normalized(newer.value), normalized(older.value)) ? null : "";
+        Object former = normalized(older.value);
+        return Objects.equals(normalized(newer.value), former) || isEncodedAs(newer.value, former) ? null : "";
     }
 
-    private static @Nullable String conflict(Part newer, Map<?, ?> own, Part older, Map<?, ?> other) {
+    private @Nullable String conflict(Part newer, Map<?, ?> own, Part older, Map<?, ?> other) {
         boolean isMap = newer.type != null && newer.type.isMapType();
         if (isMap && !own.keySet().equals(other.keySet())) {
             return "";
@@ -108,11 +120,13 @@ record NamedReading(DecodedValue value) implements Encoding.Reading {
         for (Map.Entry<?, ?> entry : own.entrySet()) {
             String name = String.valueOf(entry.getKey());
             Part field = newer.child(name, entry.getValue());
+            Set<String> formerNames =
+                    newer.declaration().isUnion() ? formerTypes.getOrDefault(name, Set.of()) : field.formerNames();
             String former = other.containsKey(name)
                     ? name
                     : unmatched.stream()
                             .map(String::valueOf)
-                            .filter(one -> field.formerNames().contains(one)
+                            .filter(one -> formerNames.contains(one)
                                     || older.child(one, null).formerNames().contains(name))
                             .findFirst()
                             .orElse(name);
@@ -127,6 +141,25 @@ record NamedReading(DecodedValue value) implements Encoding.Reading {
                 .map(String::valueOf)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Whether {@code plain} is the number or the bytes to which a logical type has given the meaning {@code logical}. */
+    private static boolean isEncodedAs(@Nullable Object logical, @Nullable Object plain) {
+        if (logical instanceof BigDecimal decimal && plain instanceof ByteBuffer bytes && bytes.hasRemaining()) {
+            byte[] unscaled = new byte[bytes.remaining()];
+            bytes.duplicate().get(unscaled);
+            return decimal.unscaledValue().equals(new BigInteger(unscaled));
+        }
+        if (!(plain instanceof Long count)) {
+            return false;
+        }
+        if (logical instanceof LocalDate date) {
+            return date.toEpochDay() == count;
+        }
+        Object zoned = logical instanceof LocalDateTime local ? local.atOffset(ZoneOffset.UTC) : logical;
+        return zoned instanceof OffsetDateTime time
+                && Stream.of(ChronoUnit.MILLIS, ChronoUnit.MICROS, ChronoUnit.NANOS)
+                        .anyMatch(unit -> Instant.EPOCH.plus(count, unit).equals(time.toInstant()));
     }
 
     private static @Nullable Object normalized(@Nullable Object value) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Message;
 import io.freshet.schemas.formats.protobuf.KnownType;
 import io.freshet.schemas.formats.protobuf.ProtobufInput;
@@ -20,14 +21,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protobuf data contains field numbers, so adding, removing and renaming fields and enum symbols keeps its meaning. Giving a number another
- * type, or a name another number, does not.
+ * Protobuf data contains field numbers, so adding, removing and renaming fields and enum symbols keeps its meaning. So does a type that holds every
+ * value of the former one. Giving a number any other type, or a name another number, does not.
  *
  * @param isFromConnect whether fields are identified by name, because Kafka Connect numbers them by position
  * @param conversion of a parsed message of {@code type}
+ * @param supersededConversion the same while the subject has a newer version
  */
 record ProtobufEncoding(
-        ProtobufMessages messages, Descriptor type, boolean isFromConnect, Function<Message, DecodedValue> conversion)
+        ProtobufMessages messages,
+        Descriptor type,
+        boolean isFromConnect,
+        Function<Message, DecodedValue> conversion,
+        Function<Message, DecodedValue> supersededConversion)
         implements Encoding {
     @Override
     public Overlap overlap(Encoding older) {
@@ -43,21 +49,32 @@ record ProtobufEncoding(
             FieldDescriptor former = older.messages.field(other, field.getNumber());
             boolean isKept = former == null
                     || (isSameField(field, former)
-                            && field.getType() == former.getType()
-                            && field.isRepeated() == former.isRepeated()
-                            && switch (field.getJavaType()) {
-                                case MESSAGE ->
-                                    keepsMeaning(field.getMessageType(), older, former.getMessageType(), seen);
-                                case ENUM ->
-                                    field.getEnumType().getValues().stream()
-                                            .allMatch(symbol -> isSameSymbol(symbol, former.getEnumType()));
-                                default -> true;
-                            });
+                            && holdsValuesOf(field, former)
+                            && (field.getJavaType() != JavaType.MESSAGE
+                                    || keepsMeaning(field.getMessageType(), older, former.getMessageType(), seen)));
             if (!isKept) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Whether {@code field} reads whatever {@code former} writes as the same value, apart from the fields of a message. */
+    private static boolean holdsValuesOf(FieldDescriptor field, FieldDescriptor former) {
+        Type from = former.getType();
+        return (field.isRepeated() || !former.isRepeated())
+                && switch (field.getType()) {
+                    case INT64 -> from == Type.INT64 || from == Type.INT32 || from == Type.UINT32;
+                    case UINT64 -> from == Type.UINT64 || from == Type.UINT32;
+                    case SINT64 -> from == Type.SINT64 || from == Type.SINT32;
+                    case STRING, BYTES -> from == Type.STRING || from == Type.BYTES;
+                    case ENUM ->
+                        from == Type.INT32
+                                || (from == Type.ENUM
+                                        && field.getEnumType().getValues().stream()
+                                                .allMatch(symbol -> isSameSymbol(symbol, former.getEnumType())));
+                    default -> from == field.getType();
+                };
     }
 
     /** Whether two fields of one number fill the same column with the same logical type. */
@@ -98,6 +115,11 @@ record ProtobufEncoding(
         @Override
         public DecodedValue value() {
             return encoding.conversion.apply(message);
+        }
+
+        @Override
+        public DecodedValue supersededValue() {
+            return encoding.supersededConversion.apply(message);
         }
 
         @Override
@@ -143,9 +165,13 @@ record ProtobufEncoding(
             if (values.isEmpty() && formerValues.isEmpty()) {
                 continue;
             }
-            if (!isSameField(field, former)
-                    || field.isRepeated() != former.isRepeated()
-                    || values.size() != formerValues.size()) {
+            if (!isSameField(field, former)) {
+                return field.getName();
+            }
+            if (field.getJavaType() != JavaType.MESSAGE && holdsValuesOf(field, former)) {
+                continue;
+            }
+            if (values.size() != formerValues.size()) {
                 return field.getName();
             }
             for (int i = 0; i < values.size(); i++) {

@@ -72,7 +72,8 @@ final class ProtobufSchemaReader implements SchemaReader {
         ProtobufMessages messages = ProtobufMessages.of(schema, false);
         Descriptor type = messages.find(new AvroInput(new byte[0]));
         Mapped mapped = mapped(messages, type, mapping);
-        return new ProtobufEncoding(messages, type, isFromConnect(type, mapping), mapped::convert);
+        Mapped superseded = new Mapped(mapped.root, mapped.schema.withoutRenames(), mapped.namesType);
+        return new ProtobufEncoding(messages, type, isFromConnect(type, mapping), mapped::convert, superseded::convert);
     }
 
     /** A failure is cached too, so that a run of such records does not build the columns each time. */

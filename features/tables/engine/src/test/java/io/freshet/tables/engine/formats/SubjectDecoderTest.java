@@ -78,7 +78,7 @@ class SubjectDecoderTest implements Clock {
     private static void assertAmbiguous(Decoder decoder, String hex, String field) {
         assertThatThrownBy(() -> decode(decoder, hex))
                 .hasMessageContaining("decode its field " + field + " differently")
-                .hasMessageContaining("table.schema.subject");
+                .hasMessageContainingAll("table.schema.subject", "delete that setting");
     }
 
     @Test
@@ -105,6 +105,31 @@ class SubjectDecoderTest implements Clock {
         Decoder renamed =
                 avro(record("a 'int'"), record("b 'int', 'aliases': ['a']"), record("c 'int', 'aliases': ['b']"));
         assertThat(decode(renamed, "02")).isEqualTo("{c=1}");
+        Decoder aliasDropped = avro(record("a 'int'"), record("b 'int', 'aliases': ['a']"), record("b 'int'"));
+        assertThat(decode(aliasDropped, "02")).isEqualTo("{b=1}");
+    }
+
+    @Test
+    void anAvroBranchCanBeWidenedOrRenamedWithAnAlias() {
+        assertThat(decode(avro(record("a ['int', 'string']"), record("a ['long', 'string']")), "0002"))
+                .isEqualTo("{a={long=1}}");
+        String union = "a [{'type': 'record', 'name': %s, 'fields': [{'name': 'x', 'type': 'int'}]}, 'string']";
+        String first = record(union.formatted("'A'"));
+        assertThat(decode(avro(first, record(union.formatted("'B', 'aliases': ['A']"))), "0002"))
+                .isEqualTo("{a={B={x=1}}}");
+        assertAmbiguous(avro(first, record(union.formatted("'B'"))), "0002", "a.B");
+    }
+
+    @Test
+    void aPlainAvroTypeCanGetALogicalType() {
+        String time = " {'type': 'long', 'logicalType': 'timestamp-millis'}";
+        assertThat(decode(avro(record("a 'long'"), record("a" + time)), "d00f")).isEqualTo("{a=1970-01-01T00:00:01Z}");
+        assertThat(decode(avro(record("a 'int'"), record("a {'type': 'int', 'logicalType': 'date'}")), "02"))
+                .isEqualTo("{a=1970-01-02}");
+        String decimal = "a {'type': 'bytes', 'logicalType': 'decimal', 'precision': 4, 'scale': 2}";
+        assertThat(decode(avro(record("a 'bytes'"), record(decimal)), "0205")).isEqualTo("{a=0.05}");
+
+        assertAmbiguous(avro(record("a 'long'", "b 'long'"), record("b" + time, "a" + time)), "0204", "b");
     }
 
     @Test
@@ -186,6 +211,23 @@ class SubjectDecoderTest implements Clock {
     }
 
     @Test
+    void aProtobufFieldCanGetATypeThatHoldsItsFormerValues() {
+        assertThat(decode(protobuf("int32 a = 1;", "int64 a = 1;"), "088080808010"))
+                .contains("=4294967296");
+        assertThat(decode(protobuf("uint32 a = 1;", "uint64 a = 1;"), "088080808008"))
+                .contains("=2147483648");
+        assertThat(decode(protobuf("sint32 a = 1;", "sint64 a = 1;"), "088180808020"))
+                .contains("=-4294967297");
+        assertThat(decode(protobuf("bytes a = 1;", "string a = 1;"), "0a0178")).contains("=x");
+        assertThat(decode(protobuf("string a = 1;", "repeated string a = 1;"), "0a01780a0179"))
+                .contains("=[x, y]");
+        assertThat(decode(protobuf("int32 a = 1;", "enum E { X = 0; Y = 1; } E a = 1;"), "0801"))
+                .contains("=Y");
+        assertThat(decode(protobuf("int32 a = 1; int32 b = 2;", "optional int32 a = 1; sint32 b = 2;"), "0800"))
+                .contains("a:number=0");
+    }
+
+    @Test
     void protobufValuesWithTwoMeaningsAreRejected() {
         Decoder swapped = protobuf("int32 a = 1; int32 b = 2; int32 c = 3;", "int32 b = 1; int32 a = 2; int32 c = 3;");
         assertAmbiguous(swapped, "08051007", "b");
@@ -193,7 +235,7 @@ class SubjectDecoderTest implements Clock {
         assertThat(decode(swapped, "1805")).contains("c:number=5");
 
         assertAmbiguous(protobuf("int32 a = 1;", "sint32 a = 1;"), "0805", "a");
-        assertAmbiguous(protobuf("int32 a = 1;", "int64 a = 1;"), "088080808010", "a");
+        assertAmbiguous(protobuf("int64 a = 1;", "int32 a = 1;"), "088080808010", "a");
         assertAmbiguous(
                 protobuf("enum E { X = 0; Y = 1; Z = 2; } E e = 1;", "enum E { X = 0; Z = 1; Y = 2; } E e = 1;"),
                 "0801",
@@ -220,6 +262,14 @@ class SubjectDecoderTest implements Clock {
                 decoder(ColumnFormat.jsonschema, millis, time.formatted("io.debezium.time.MicroTimestamp")),
                 json,
                 "at");
+
+        Decoder referring = decoder(
+                ColumnFormat.jsonschema,
+                "{'properties': {'in': {'type': 'integer'}}}",
+                "{'properties': {'in': {'$ref': '#/$defs/In'}, 'on': {'type': 'string', 'format': 'date'}},"
+                        + " '$defs': {'In': {'type': 'integer'}}}");
+        String dated = HexFormat.of().formatHex("{\"on\": \"2026-01-02\"}".getBytes(StandardCharsets.UTF_8));
+        assertThat(decode(referring, dated)).isEqualTo("{on=2026-01-02}");
     }
 
     @Override

@@ -182,6 +182,21 @@ class TopicBindingTest {
         assertThat(catalog.send(denied, LOAD_TABLE, "again", "").status()).isEqualTo(200);
     }
 
+    @Test
+    void anOperatorReleasesATableWithSnapshotsFromATopicThatStillExists() {
+        publish(BOBS, PAYMENTS)
+                .newAppend()
+                .set(TopicBinding.TOPIC, "payments")
+                .set(TopicBinding.TOPIC_ID, "id-1")
+                .commit();
+        TestPermissions denied = allBut("payments", new TopicTable("payments", "id-1", Map.of("table.name", "other")));
+        assertDenied(denied, "payments");
+
+        String updates = "{'freshet.topic': 'topics.payments', 'freshet.topic-id': 'topics.payments'}";
+        catalog.send(UPDATE_TABLE, "payments", commit("{'action': 'set-properties', 'updates': " + updates + "}"));
+        assertThat(catalog.send(denied, LOAD_TABLE, "payments", "").status()).isEqualTo(200);
+    }
+
     private int createAt(TestPermissions caller, String location) {
         String body = "{'name': 'mine', 'location': '" + location + "', 'schema': " + SCHEMA + "}";
         return catalog.send(caller, CREATE_TABLE, "", body).status();
