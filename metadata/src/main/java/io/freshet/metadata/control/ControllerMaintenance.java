@@ -244,6 +244,9 @@ public final class ControllerMaintenance {
 
     private CompletableFuture<HeartbeatResponse> onHeartbeat(ClusterState state, BrokerHeartbeat heartbeat) {
         long lastContactNs = clock.nanoTime();
+        if (wasUnregistered(state, heartbeat)) {
+            return CompletableFuture.completedFuture(over());
+        }
         BrokerRegistration known = MemberCommands.require(state.image(), heartbeat);
         if (isLapsed(state, known.id())) {
             return CompletableFuture.completedFuture(over());
@@ -262,6 +265,15 @@ public final class ControllerMaintenance {
                 ? queue.submit(now -> MemberCommands.follow(now, heartbeat)).thenCompose(done -> proven(lastContactNs))
                 : proven(lastContactNs);
         return proven.thenApply(done -> response(state, heartbeat));
+    }
+
+    /** The session expired before that, and no other process has taken the ID since, so the broker may register again. */
+    private static boolean wasUnregistered(ClusterState state, BrokerHeartbeat heartbeat) {
+        return state.image().cluster().broker(heartbeat.brokerId()) == null
+                && state.manifests()
+                        .member(heartbeat.brokerId())
+                        .filter(member -> member.brokerEpoch() == heartbeat.brokerEpoch())
+                        .isPresent();
     }
 
     private void withRevocationsLater(Consumer<Revocations> action) {

@@ -138,6 +138,19 @@ class AbsentBrokersTest implements Clock {
     }
 
     @Test
+    void aForgottenBrokerThatStillRunsIsAskedToRegisterAgain() {
+        start();
+        long epoch = join(2, "s3");
+        running.remove(2);
+        pass(FORGET_MS + 2 * SESSION_MS);
+        assertThat(registered()).containsExactly(1);
+
+        assertThat(commit(controller.heartbeat(new BrokerHeartbeat(2, epoch, epoch, true, false)))
+                        .isOver())
+                .isTrue();
+    }
+
+    @Test
     void aBrokerThatReusesTheIdOfAnUnregisteredOneIsNotDrained() {
         start();
         join(2, "s3");
