@@ -30,8 +30,8 @@ groups:
         for: 1m
         labels: {severity: warning, check: broker}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach the object store and has released its partitions"
-          description: Other brokers reach the store. Check the network and the credentials of this broker, which rejoins automatically.
+          summary: "{{ $labels.instance }} cannot reach the object store or the stores of its WAL, and has released its partitions"
+          description: Other brokers reach them, and /readyz lists them. Check the network and the credentials of this broker, which rejoins automatically.
       - alert: FreshetNoController
         expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m

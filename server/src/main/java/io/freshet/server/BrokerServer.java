@@ -70,7 +70,11 @@ public final class BrokerServer implements NodeServer {
         try {
             this.wired = new BrokerWiring(config, runtime, walDevices, readiness, endOfService, opened).wire(mayFormat);
         } catch (RuntimeException | Error e) {
-            opened.close();
+            try {
+                endOfService.onFailedStart(e);
+            } finally {
+                opened.close();
+            }
             throw e;
         }
         this.startMs = (clock.nanoTime() - begin) / 1_000_000;

@@ -235,6 +235,7 @@ final class BrokerWiring {
                 .onServing(new BrokerStatus(
                         bootstrap,
                         () -> consoleProblems(peers, lease, wal, quorum.fencing),
+                        endOfService::departure,
                         wal::expressStores,
                         network::clients,
                         quorum.wiring::describeQuorum,
@@ -249,18 +250,19 @@ final class BrokerWiring {
         StoreReachability reach = new StoreReachability(quorum.walStores, config, runtime, wal);
         IsolationWiring isolation = new IsolationWiring(context, reach, registration.membership, network, endOfService);
         BooleanSupplier hasLeft = isolation.start(opened);
-        BooleanSupplier isStalled = isolation.watchMetadata(quorum.node, opened);
+        isolation.watchMetadata(quorum.node, opened);
         Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
                 .register(runtime.meters());
         watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
         failover.logWhenItApplies();
         http.complete();
         readiness.ready(() -> {
-            if (isStalled.getAsBoolean()) {
-                return List.of(IsolationWiring.IS_STALLED);
+            Optional<String> departure = endOfService.departure();
+            if (departure.isPresent()) {
+                return List.of("this broker " + departure.get());
             }
             List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : voterProblems.get());
-            problems.addAll(hasLeft.getAsBoolean() ? List.of(IsolationWiring.HAS_LEFT) : problems(lease, streams, wal));
+            problems.addAll(problems(lease, streams, wal));
             problems.addAll(quorum.fencing.problems());
             return problems;
         });
@@ -529,7 +531,8 @@ final class BrokerWiring {
 
     private List<String> problems(LeaseHealth lease, StreamStorage streams, WalWiring wal) {
         List<String> problems = new ArrayList<>(lease.problems());
-        if (streams.isOverloaded() && !lease.isServingWithoutQuorum()) {
+        // Uploads also wait for the quorum, so without a lease they prove nothing about the store.
+        if (problems.isEmpty() && streams.isOverloaded() && !lease.isServingWithoutQuorum()) {
             problems.add("uploads lag behind appends: the object store is slow or unreachable");
         }
         streams.failedLanes()

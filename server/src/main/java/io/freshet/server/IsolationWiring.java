@@ -20,6 +20,7 @@ import io.freshet.server.lifecycle.EndOfService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +36,8 @@ record IsolationWiring(
         KafkaServer network,
         EndOfService endOfService)
         implements StoreIsolation.Broker {
-    static final String HAS_LEFT =
-            "this broker released its partitions because it cannot reach the object store; it rejoins when the store has been reachable for "
-                    + FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS;
-
-    static final String IS_STALLED =
-            "this broker released its partitions because its metadata log is stalled; check its disk and its connections to the voters. It rejoins automatically";
+    private static final String IS_STALLED =
+            "released its partitions because its metadata log is stalled; check its disk and its connections to the voters. It rejoins automatically";
 
     private static final long STALL_TIMEOUT_MS = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWiring.class);
@@ -68,24 +65,27 @@ record IsolationWiring(
         return opened.add("object store watch", isolation)::hasLeft;
     }
 
-    /** Returns the same check for a stalled metadata log. A quorum of several voters commits a record before it renews a lease. */
-    BooleanSupplier watchMetadata(QuorumNode node, OpenedParts opened) {
+    /** A quorum of several voters commits a record before it renews a lease, so the log of a broker with a lease must grow. */
+    void watchMetadata(QuorumNode node, OpenedParts opened) {
         MetadataStall stall = new MetadataStall(
                 new MetadataStall.Broker(
                         () -> node.logEndOffset() + node.progress(),
                         () -> membership.lease().isHeld() && node.voterIds().size() > 1 && canFailOver(),
                         () -> {
-                            endSession();
-                            LOG.error("Broker {}: {}", context.config().nodeId(), IS_STALLED);
+                            endSession(() -> IS_STALLED);
+                            LOG.error("Broker {} {}", context.config().nodeId(), IS_STALLED);
                         },
-                        () -> endOfService.resume("The metadata log advances again; the broker will re-register")),
+                        // Only current metadata shows whether another process has taken this broker's ID.
+                        () -> node.controller()
+                                .barrier()
+                                .thenRun(() -> endOfService.resume(
+                                        "The metadata log advances again; the broker will re-register"))),
                 STALL_TIMEOUT_MS
                         + membership.sessionTimeoutMs().getNow(0L)
                         + QuorumWatch.electionTime(context.config()).toMillis());
         opened.add(
                 "metadata log watch",
                 context.services().scheduler().scheduleRepeatedly(MetadataStall.PERIOD_MS, stall)::cancel);
-        return stall::hasLeft;
     }
 
     @Override
@@ -95,7 +95,8 @@ record IsolationWiring(
 
     @Override
     public boolean canFailOver() {
-        return !others().isEmpty()
+        return !membership.isClosed()
+                && !others().isEmpty()
                 && !context.config().wal().runs(WalKeys.BLOCK)
                 && context.metadata()
                         .manifests()
@@ -140,14 +141,17 @@ record IsolationWiring(
     @Override
     public void leave() {
         LOG.error(
-                "Broker {} cannot reach the object store or its WAL stores, but other brokers can. Ending its session so that they take over its"
+                "Broker {} cannot reach {}, but other brokers can. Ending its session so that they take over its"
                         + " partitions; it rejoins automatically. Check this node's network and credentials",
-                context.config().nodeId());
-        endSession();
+                context.config().nodeId(),
+                reach.lastUnreachable());
+        endSession(() -> "released its partitions because it cannot reach " + reach.lastUnreachable()
+                + "; check its network and credentials. It rejoins automatically, "
+                + FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS + " after the repair");
     }
 
-    private void endSession() {
-        endOfService.suspend();
+    private void endSession(Supplier<String> why) {
+        endOfService.suspend(why);
         membership.close();
         // Clients whose requests wait for the store look up the new leaders as soon as their connections close.
         Threads.newThread("freshet-close-listeners", network::close).start();
@@ -155,6 +159,6 @@ record IsolationWiring(
 
     @Override
     public void rejoin() {
-        endOfService.resume("The object store is reachable again; the broker will re-register");
+        endOfService.resume("The broker reaches " + reach.lastUnreachable() + " again, and will re-register");
     }
 }

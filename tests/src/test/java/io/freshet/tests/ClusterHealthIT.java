@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Probes, warnings and failovers of whole brokers in one process. */
 @Slow.Cluster
-@LongRun
 @RunsAlone
 @Timeout(300)
 class ClusterHealthIT {
@@ -61,13 +60,28 @@ class ClusterHealthIT {
     }
 
     @Test
+    void aBrokerOnTheReplicatedWalReturnsFromTheLossOfTheStoreAlthoughItsReplicasHaveRestarted() throws Exception {
+        losesTheStoreAndReturns("express", List.of(1, 2));
+    }
+
+    @Test
+    @LongRun
     void aBrokerThatAloneCannotReachTheStoreReleasesItsPartitionsAndReturns() throws Exception {
+        losesTheStoreAndReturns("s3", List.of());
+    }
+
+    /** @param restarted the voters that restart while broker 3 is out */
+    private void losesTheStoreAndReturns(String lane, List<Integer> restarted) throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
                 Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
             Map<String, String> settings = settings(Map.of(
                     "storage.isolation.timeout.ms",
                     "2000",
+                    "wal.lanes",
+                    lane,
+                    "wal.lane",
+                    lane,
                     "broker.forget.after.ms",
                     "0",
                     "storage.upload.interval.ms",
@@ -92,7 +106,7 @@ class ClusterHealthIT {
                 FaultErrors.LOST_STORE.allow();
                 proxy.inject(Fault.HANGS);
 
-                await().atMost(TIMEOUT).until(() -> get(isolated, "/readyz").contains("released its partitions"));
+                await().atMost(TIMEOUT).until(() -> get(isolated, "/readyz").contains("cannot reach the object store"));
                 await().atMost(TIMEOUT).until(() -> isolated.image().cluster().broker(3) == null);
                 writers.awaitProgress();
                 assertThat(cluster.leaders("orders").values()).hasSize(2).doesNotContain(3);
@@ -100,19 +114,15 @@ class ClusterHealthIT {
                 assertThat(get(isolated, "/livez")).isEqualTo("ok\n");
                 assertThat(isolated.failure()).as("its voter keeps running").isNotDone();
 
+                for (int id : restarted) {
+                    cluster.stop(id);
+                    cluster.start(id);
+                    awaitReady(cluster, id);
+                }
+
                 proxy.heal();
 
-                assertThat(isolated.failure()).succeedsWithin(TIMEOUT);
-                assertThat(isolated.mayRejoin()).isTrue();
-                cluster.stop(3);
-                cluster.start(3);
-                await().atMost(TIMEOUT)
-                        .until(() -> get(cluster.server(3), "/readyz").equals("ok\n"));
-                FaultErrors.end();
-                await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-                    cluster.reassign("orders", 0, List.of(3));
-                    assertThat(cluster.leader("orders", 0)).isEqualTo(3);
-                });
+                awaitReturn(cluster);
                 writers.awaitProgress();
                 writers.verify();
             }
@@ -120,7 +130,8 @@ class ClusterHealthIT {
     }
 
     @Test
-    void aBrokerThatAloneCannotReachTwoExpressStoresReleasesItsPartitions() throws Exception {
+    @LongRun
+    void aBrokerThatAloneCannotReachTwoExpressStoresReleasesItsPartitionsAndReturns() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
                 Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
@@ -148,8 +159,13 @@ class ClusterHealthIT {
                 FaultErrors.LOST_STORE.allow();
                 proxy.inject(Fault.HANGS);
 
+                String cause = "released its partitions because it cannot reach the WAL stores";
                 await().atMost(TIMEOUT)
-                        .until(() -> get(cluster.server(3), "/readyz").contains("released its partitions"));
+                        .until(() -> get(cluster.server(3), "/readyz").contains(cause));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(get(cluster.server(1), "/api/status"))
+                                .contains("Broker 3 " + cause)
+                                .doesNotContain("Restart the broker"));
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .untilAsserted(
@@ -157,12 +173,18 @@ class ClusterHealthIT {
                                         .hasSize(2)
                                         .isSubsetOf(1, 2));
                 writers.awaitProgress();
+
+                proxy.heal();
+
+                awaitReturn(cluster);
+                writers.awaitProgress();
                 writers.verify();
             }
         }
     }
 
     @Test
+    @LongRun
     @Expects("the final write of the metadata mirror timed out")
     void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
@@ -210,6 +232,7 @@ class ClusterHealthIT {
     }
 
     @Test
+    @LongRun
     void theConsoleWarnsOfBlockWalsAndANodeWithoutAQuorumIsLiveButNotReady() throws Exception {
         Map<String, String> settings =
                 settings(Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "25165824"));
@@ -229,6 +252,24 @@ class ClusterHealthIT {
                             .contains("no contact with a leader", "lease has expired"));
             assertThat(get(survivor, "/livez")).isEqualTo("ok\n");
         }
+    }
+
+    /** Restarts broker 3 when it asks for that, as its process would, and gives it a partition. */
+    private void awaitReturn(EmbeddedCluster cluster) {
+        assertThat(cluster.server(3).failure()).succeedsWithin(TIMEOUT);
+        assertThat(cluster.server(3).mayRejoin()).isTrue();
+        cluster.stop(3);
+        cluster.start(3);
+        awaitReady(cluster, 3);
+        FaultErrors.end();
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            cluster.reassign("orders", 0, List.of(3));
+            assertThat(cluster.leader("orders", 0)).isEqualTo(3);
+        });
+    }
+
+    private void awaitReady(EmbeddedCluster cluster, int id) {
+        await().atMost(TIMEOUT).until(() -> get(cluster.server(id), "/readyz").equals("ok\n"));
     }
 
     /** Sets the credentials, and returns the URI of the bucket behind the proxy. */

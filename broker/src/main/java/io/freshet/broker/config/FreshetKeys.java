@@ -314,8 +314,8 @@ public final class FreshetKeys {
                     15_000,
                     atLeast(-1),
                     LOW,
-                    "The time after which a broker that cannot reach the object store, while another broker can, releases"
-                            + " its partitions, in milliseconds. It rejoins when the store has been reachable for the same"
+                    "The time after which a broker that cannot reach the object store or the stores of its WAL, while another broker can, releases"
+                            + " its partitions, in milliseconds. It rejoins when they have been reachable for the same"
                             + " time. A broker with a block WAL keeps its partitions. If -1, all brokers keep them.")
             .define(
                     BROKER_LEASE_EXTENSION_MAX_MS,

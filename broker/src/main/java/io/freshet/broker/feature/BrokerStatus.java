@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
  *
  * @param bootstrap where Kafka clients reach this broker
  * @param problems why this broker is not ready, and its warnings
+ * @param departure present while this broker has released its partitions: the cause, as a sentence without its subject
  * @param failoverWarning present if the default WAL of some brokers cannot fail over
  * @param walNotice present if this broker's WAL is not the one that its configuration suggests
  * @param replicaShortfalls examines every partition, so call it on a background thread
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 public record BrokerStatus(
         String bootstrap,
         Supplier<List<String>> problems,
+        Supplier<Optional<String>> departure,
         Supplier<List<StoreStatus>> expressStores,
         Supplier<List<ConnectedClient>> clients,
         Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum,

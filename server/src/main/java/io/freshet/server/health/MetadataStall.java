@@ -16,12 +16,13 @@ public final class MetadataStall implements Runnable {
 
     private long lastProgress = -1;
     private long stalledMs;
-    private volatile boolean hasLeft;
+    private boolean hasLeft;
+    private boolean hasRecovered;
 
     /**
      * @param progress changes whenever this node appends or applies metadata
      * @param mayLeave whether the quorum's log is known to grow, and other brokers can take over
-     * @param rejoin may be called more than once
+     * @param rejoin is called in every period once the log has advanced again, because it may fail
      */
     public record Broker(LongSupplier progress, BooleanSupplier mayLeave, Runnable leave, Runnable rejoin) {}
 
@@ -30,17 +31,14 @@ public final class MetadataStall implements Runnable {
         this.timeoutMs = timeoutMs;
     }
 
-    public boolean hasLeft() {
-        return hasLeft;
-    }
-
     @Override
     public synchronized void run() {
         long progress = broker.progress.getAsLong();
         boolean hasAdvanced = progress != lastProgress;
         lastProgress = progress;
         stalledMs = hasAdvanced || !broker.mayLeave.getAsBoolean() ? 0 : stalledMs + PERIOD_MS;
-        if (hasLeft && hasAdvanced) {
+        hasRecovered |= hasLeft && hasAdvanced;
+        if (hasRecovered) {
             broker.rejoin.run();
         } else if (!hasLeft && stalledMs >= timeoutMs) {
             hasLeft = true;

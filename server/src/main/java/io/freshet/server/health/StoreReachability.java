@@ -13,8 +13,11 @@ import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks whether this broker can use the object store and its WAL stores, from its request metrics and by probing. Thread-safe; never blocks. */
@@ -22,10 +25,12 @@ public final class StoreReachability {
     private final WriteProbe main;
     private final List<WriteProbe> s3;
     private final List<WriteProbe> express;
+    private final ReplicaProbe replicas;
     private final NodeRuntime runtime;
     private final WalWiring wal;
 
     private Sample previous;
+    private volatile String lastUnreachable = "";
 
     private record Sample(long walEndSlot, boolean isWalWaiting, double succeeded, double failed) {}
 
@@ -36,25 +41,52 @@ public final class StoreReachability {
         this.s3 = config.wal().urisOf(WalKeys.S3).stream().map(probeOf).toList();
         this.express =
                 config.wal().urisOf(WalKeys.EXPRESS).stream().map(probeOf).toList();
+        this.replicas = new ReplicaProbe(stores.replicas(), runtime.scheduler());
         this.runtime = runtime;
         this.wal = wal;
         this.previous = sample();
     }
 
-    /** Whether the object store, the store of the S3 WAL and two stores of the express WAL accept writes in time. Never fails. */
+    /**
+     * Whether the object store, the store of the S3 WAL and two stores of the express or replicated WAL accept writes in time. Never fails.
+     * A broker that has left rejoins on this condition, so it must not depend on the broker's registration or on the state of its WALs.
+     */
     public CompletableFuture<Boolean> probe() {
-        List<CompletableFuture<Boolean>> results = new ArrayList<>(List.of(main.run()));
-        s3.forEach(store -> results.add(store.run()));
+        List<CompletableFuture<Optional<String>>> results = new ArrayList<>();
+        results.add(unreachable("the object store ", 1, List.of(main)));
+        s3.forEach(store -> results.add(unreachable("the WAL store ", 1, List.of(store))));
         if (!express.isEmpty()) {
-            results.add(WriteProbe.atLeast(
-                    WalPlacement.EXPRESS_QUORUM,
-                    express.stream().map(WriteProbe::run).toList()));
+            results.add(unreachable("the WAL stores ", WalPlacement.EXPRESS_QUORUM, express));
+        } else if (wal.expressWal() != null) {
+            results.add(replicas.run());
         }
-        S3Wal replicated = express.isEmpty() ? wal.expressWal() : null;
-        if (replicated != null) {
-            results.add(CompletableFuture.completedFuture(replicated.outage().isEmpty()));
-        }
-        return WriteProbe.atLeast(results.size(), results);
+        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    List<String> failed = results.stream()
+                            .flatMap(result -> result.getNow(Optional.empty()).stream())
+                            .toList();
+                    if (!failed.isEmpty()) {
+                        lastUnreachable = String.join(" and ", failed);
+                    }
+                    return failed.isEmpty();
+                });
+    }
+
+    /** What the last probe that failed did not reach. */
+    public String lastUnreachable() {
+        return lastUnreachable;
+    }
+
+    private static CompletableFuture<Optional<String>> unreachable(String kind, int needed, List<WriteProbe> stores) {
+        List<CompletableFuture<Boolean>> results =
+                stores.stream().map(WriteProbe::run).toList();
+        return WriteProbe.atLeast(needed, results)
+                .thenApply(areEnough -> areEnough
+                        ? Optional.empty()
+                        : Optional.of(IntStream.range(0, stores.size())
+                                .filter(index -> !results.get(index).getNow(false))
+                                .mapToObj(index -> stores.get(index).describe())
+                                .collect(Collectors.joining(", ", kind, ""))));
     }
 
     /** The WAL stores that {@link #probe} checks, without the endpoints, which may differ between brokers. */

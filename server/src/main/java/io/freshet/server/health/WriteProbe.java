@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Checks whether a small object can be written to one store in time. Thread-safe; never blocks. */
 public final class WriteProbe {
     private static final Logger LOG = LoggerFactory.getLogger(WriteProbe.class);
-    private static final long TIMEOUT_MS = 3_000;
+    static final long TIMEOUT_MS = 3_000;
 
     /** Probes take turns with several keys, because some stores accept only one write per second to each. */
     private static final int KEYS = 16;
@@ -29,6 +29,10 @@ public final class WriteProbe {
         this.store = store;
         this.keyPrefix = "probe/broker-" + brokerId + "-";
         this.scheduler = scheduler;
+    }
+
+    String describe() {
+        return store.describe();
     }
 
     /** Concurrent callers share one probe. Never fails. */

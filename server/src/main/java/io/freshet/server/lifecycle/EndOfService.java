@@ -6,8 +6,10 @@ import io.freshet.broker.partition.Ownership;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -31,13 +33,15 @@ public final class EndOfService {
      */
     private static final long TIMEOUT_MS = 20_000;
 
+    private static final Duration HEARTBEAT_WAIT = Duration.ofSeconds(5);
+
     private final CompletableFuture<FreshetException> failure = new CompletableFuture<>();
     private final Consumer<String> announcement;
     private volatile @Nullable Membership membership;
     private volatile boolean hadNoLease;
     private volatile boolean isReplaced;
     private long looksInDoubt;
-    private volatile boolean isSuspended;
+    private volatile @Nullable Supplier<String> departure;
 
     /** {@code announcement} is called once with the reason, before {@link #failure} completes. */
     public EndOfService(Consumer<String> announcement) {
@@ -59,9 +63,16 @@ public final class EndOfService {
     /**
      * Called when the broker has abandoned its session and cannot restart yet. Until {@link #resume}, losing its WAL or its registration is
      * expected and does not stop the node, which may be a voter.
+     *
+     * @param why the current cause, as a sentence without its subject: "released its partitions because ..."
      */
-    public void suspend() {
-        isSuspended = true;
+    public void suspend(Supplier<String> why) {
+        departure = why;
+    }
+
+    /** Why the broker has abandoned its session, if it has. */
+    public Optional<String> departure() {
+        return Optional.ofNullable(departure).map(Supplier::get);
     }
 
     /** Ends a suspended node, so that it restarts with a new registration. */
@@ -80,7 +91,7 @@ public final class EndOfService {
     /** The node ends when the cluster does not know it under {@code ownership} any more; its image must have reached that. */
     public void watchRegistration(MetadataNode metadata, Ownership ownership) {
         metadata.addListener((delta, image) -> {
-            if (!isSuspended && !ownership.isCurrent(image)) {
+            if (departure == null && !ownership.isCurrent(image)) {
                 end(new FreshetException(
                         ErrorKind.FENCED,
                         "This process is no longer registered as " + ownership
@@ -120,6 +131,16 @@ public final class EndOfService {
     }
 
     /**
+     * A start can find its WAL taken over before a heartbeat reports that its session has expired. Blocks briefly for that response, so that
+     * {@link #mayRejoin} does not depend on which came first.
+     */
+    public void onFailedStart(Throwable error) {
+        if (membership != null && error instanceof FreshetException known && known.kind() == ErrorKind.FENCED) {
+            Waiting.forAMoment(HEARTBEAT_WAIT, failure);
+        }
+    }
+
+    /**
      * Whether the failure was an expired session or the resulting takeover of a WAL, which re-registering fixes. The takeover of a WAL from
      * a broker with a live session indicates a mistake and needs investigation.
      */
@@ -138,7 +159,7 @@ public final class EndOfService {
     }
 
     private synchronized void lost(FreshetException reason) {
-        if (isSuspended) {
+        if (departure != null) {
             return;
         }
         Membership member = membership;

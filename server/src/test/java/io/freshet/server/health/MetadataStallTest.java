@@ -26,10 +26,11 @@ class MetadataStallTest {
     void leavesOnceAndRejoinsWhenTheLogAdvances() {
         advance(60);
         assertThat(steps).containsExactly("leave");
-        assertThat(stall.hasLeft()).isTrue();
         progress++;
         advance(1);
         assertThat(steps).containsExactly("leave", "rejoin");
+        advance(1);
+        assertThat(steps).as("a failed attempt is retried on a quiet log").containsExactly("leave", "rejoin", "rejoin");
     }
 
     @Test

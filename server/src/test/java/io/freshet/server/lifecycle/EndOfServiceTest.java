@@ -2,6 +2,7 @@
 package io.freshet.server.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.membership.Membership;
@@ -115,6 +116,31 @@ class EndOfServiceTest {
         scheduler.advance(500);
         assertThat(end.failure()).isCompleted();
         assertThat(end.mayRejoin()).isFalse();
+    }
+
+    @Test
+    void aStartThatFindsItsWalTakenWaitsToHearThatItsSessionIsOver() {
+        start();
+        Thread starting = Thread.currentThread();
+        CompletableFuture<Void> heard = CompletableFuture.runAsync(() -> {
+            await().until(() -> starting.getState() == Thread.State.TIMED_WAITING);
+            respond(OVER);
+        });
+        end.onFailedStart(TAKEN);
+        assertThat(end.mayRejoin()).isTrue();
+        heard.join();
+    }
+
+    @Test
+    void aBrokerThatHasLeftIgnoresTheLossOfItsWalAndRejoins() {
+        start();
+        end.suspend(() -> "released its partitions");
+        laneFailure = Optional.of(TAKEN);
+        scheduler.advance(60_000);
+        assertThat(end.failure()).isNotDone();
+        assertThat(end.departure()).contains("released its partitions");
+        end.resume("the store is back");
+        assertThat(end.mayRejoin()).isTrue();
     }
 
     @Test

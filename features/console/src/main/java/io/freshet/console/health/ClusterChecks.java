@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,15 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
         for (int id : ids) {
             BrokerRegistration broker = brokers.get(id);
             boolean isDown = broker == null || broker.fenced();
+            Optional<Event> departure =
+                    broker != null && isDown ? events.newest(EventLog.departure(id, broker.epoch())) : Optional.empty();
+            departure.ifPresent(
+                    event -> problems.add(
+                            Problem.note(
+                                    "broker_down",
+                                    id,
+                                    event.text(),
+                                    "Fix the cause, and start the broker only if its process has ended. See docs/operations/troubleshooting.md#isolated-broker")));
             if (isDown && led.containsKey(id)) {
                 problems.add(
                         Problem.bad(
@@ -51,12 +61,12 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                                 "Broker " + id + " is down, and " + led.get(id)
                                         + (led.get(id) == 1 ? " partition is" : " partitions are") + " offline",
                                 "Restart the broker with its WAL volume. On the block WAL, only that volume has their most recent records. On other WALs, the takeover needs the object store, and can need every voter: search the brokers' logs for 'Failed to seal'. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
-            } else if (isDown && !MemberState.isDrainedByConfig(image, id)) {
+            } else if (isDown && departure.isEmpty() && !MemberState.isDrainedByConfig(image, id)) {
                 problems.add(Problem.note(
                         "broker_down",
                         id,
                         "Broker " + id + " is down; other brokers lead its partitions",
-                        "Restart the broker. If it was removed on purpose, unregister it with bin/kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id "
+                        "Restart the broker. If it is running, its /readyz shows the cause, and it rejoins automatically. If it was removed on purpose, unregister it with bin/kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id "
                                 + id));
             }
             long lost = events.count(EventLog.lostSession(id), clock.wallMs() - FLAPPING_PERIOD.toMillis());

@@ -80,7 +80,12 @@ public final class ClusterHealth implements AutoCloseable {
                         REQUEST,
                         request -> CompletableFuture.supplyAsync(broker::problems, executor)
                                 .thenCompose(found -> found.thenApply(Report::new)));
-        this.timers = List.of(every(CHECK_INTERVAL_MS, this::watch), every(STORE_INTERVAL_MS, this::storeEvents));
+        Departures departures = new Departures(context, status.departure(), events);
+        departures.listen();
+        this.timers = List.of(
+                every(CHECK_INTERVAL_MS, this::watch),
+                every(STORE_INTERVAL_MS, this::storeEvents),
+                every(STORE_INTERVAL_MS, departures::announce));
     }
 
     private Cancellable every(long intervalMs, Runnable task) {

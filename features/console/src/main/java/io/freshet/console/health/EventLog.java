@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,14 @@ public final class EventLog {
 
     static String lostSession(int brokerId) {
         return "session/" + brokerId;
+    }
+
+    static String departure(int brokerId, long brokerEpoch) {
+        return "departure/" + brokerId + "/" + brokerEpoch;
+    }
+
+    Optional<Event> newest(String key) {
+        return all().stream().filter(event -> event.key().equals(key)).findFirst();
     }
 
     synchronized void add(Event event) {

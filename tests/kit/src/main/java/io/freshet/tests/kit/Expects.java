@@ -22,9 +22,8 @@ public @interface Expects {
                     + "|CoordinatorTimerImpl: .* has lost contact with the controller";
 
     /** What a broker logs when it alone cannot reach its stores, in addition to {@link #LOST_SESSION}. */
-    String LOST_STORE =
-            "cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal "
-                    + "|CoordinatorTimerImpl: .* (does not accept appends until|timed out after)";
+    String LOST_STORE = "cannot reach .*, but other brokers can|The registration of .* was replaced|Failed to seal "
+            + "|CoordinatorTimerImpl: .* (does not accept appends until|timed out after)";
 
     /** Regular expressions, each of which matches a part of an incident's message or stack trace. */
     String[] value();

@@ -17,8 +17,11 @@ public enum FaultErrors {
 
     /** A broker cannot reach the object store or its WAL stores, and may also lose its session. */
     LOST_STORE(LOST_SESSION.regex
-            + "|cannot reach the object store or its WAL stores|The registration of .* was replaced|Failed to seal "
-            + "|CoordinatorTimerImpl: .* (does not accept appends until|timed out after)");
+            + "|cannot reach .*, but other brokers can|The registration of .* was replaced|Failed to seal "
+            + "|CoordinatorTimerImpl: .* (does not accept appends until|timed out after)"),
+
+    /** The metadata log of a broker stalls, and it ends its session. */
+    STALLED_METADATA(LOST_SESSION.regex + "|its metadata log is stalled");
 
     private final String regex;
 
