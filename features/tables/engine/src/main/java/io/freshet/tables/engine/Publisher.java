@@ -122,6 +122,7 @@ public final class Publisher {
         TypeMapping mapping = TypeMapping.of(table);
         int failures = 0;
         boolean isDone = false;
+        boolean areFilesChecked = false;
         while (!isDone) {
             try {
                 listener.entered(Stage.OPENING);
@@ -131,12 +132,13 @@ public final class Publisher {
                 }
                 settle(position, listener);
                 Rewrites.align(table);
-                if (ColumnIdRepair.isDue(table)) {
+                if (areFilesChecked ? ColumnIdRepair.isDue(table) : ColumnIdRepair.isDueByFiles(table)) {
                     listener.entered(Stage.REPAIRING);
                     new ColumnIdRepair(table, randomness).run();
                     position = stream.read();
                     continue;
                 }
+                areFilesChecked = true;
                 if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
                     mapping = TypeMapping.of(table);
                     decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);

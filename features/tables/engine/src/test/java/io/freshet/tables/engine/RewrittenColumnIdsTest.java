@@ -290,6 +290,72 @@ class RewrittenColumnIdsTest {
     }
 
     @Test
+    void aSubstituteKeepsTheNameThatAnEngineGaveIt() throws IOException {
+        rewriteAsReleased("5");
+        publishAsReleased("{'id':2,'coupon':'SPRING'}");
+        table().updateSchema().renameColumn("coupon_1", "promo").commit();
+
+        publish("{'id':3,'coupon':'FALL'}");
+
+        assertIntact("coupon", "promo");
+        assertThat(values("promo")).containsExactly("null", "SPRING", "FALL");
+    }
+
+    @Test
+    void aColumnKeepsTheTypeThatAnEngineGaveIt() throws IOException {
+        rewriteAsReleased("5");
+        table().updateSchema().addColumn("coupon", Types.DoubleType.get()).commit();
+        publishAsReleased("{'id':2,'coupon':3}");
+
+        publish("{'id':3,'coupon':4}");
+
+        assertIntact("coupon", "coupon_1");
+        assertThat(table().schema().findType("coupon")).isEqualTo(Types.DoubleType.get());
+    }
+
+    @Test
+    void aColumnStaysWhileABranchMayHaveValuesInIt() throws IOException {
+        rewriteAsReleased("5");
+        publishAsReleased("{'id':2,'coupon':'SPRING'}");
+        table().manageSnapshots().createBranch("audit").commit();
+
+        publish("{'id':3,'coupon':'FALL'}");
+
+        assertIntact("coupon", "coupon_1");
+    }
+
+    @Test
+    void thePublisherRepairsWhatOnlyTheFilesShow() throws IOException {
+        rewriteAsReleased("{'net':5,'tax':1}");
+        table().updateSchema().addColumn("note", Types.StringType.get()).commit();
+        table().updateSchema().deleteColumn("note").commit();
+        publishAsReleased("{'id':2,'coupon':'SPRING'}");
+
+        publish("{'id':3,'coupon':'FALL'}");
+
+        assertIntact("coupon");
+        assertThat(values("coupon")).containsExactly("null", "SPRING", "FALL");
+    }
+
+    @Test
+    void aRenamedColumnIsNotDamagedOnceItsEarlierSchemasAreRemoved() throws IOException {
+        publish("{'id':1,'price':5,'price_old':6}");
+        rewrite();
+        table().updateSchema().renameColumn("price_old", "label").commit();
+        publish("{'id':3,'price':7}");
+        table().expireSnapshots()
+                .expireOlderThan(Long.MAX_VALUE)
+                .retainLast(1)
+                .cleanExpiredMetadata(true)
+                .commit();
+        assertThat(table().schemas()).hasSize(1);
+
+        assertIntact("label");
+        Tables.maintain(warehouse, NAME, new TableMaintenance.Limits(1 << 20, Duration.ofDays(1)));
+        assertThat(values("label")).containsExactly("6", "null");
+    }
+
+    @Test
     void aRewriteRepairsTheTableFirst() throws IOException {
         rewriteAsReleased("5");
         publishAsReleased("{'id':2,'coupon':{'code':'SPRING'}}");

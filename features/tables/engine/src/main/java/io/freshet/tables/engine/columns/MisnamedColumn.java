@@ -12,6 +12,7 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.types.Types.StructType;
@@ -79,16 +80,36 @@ public record MisnamedColumn(
                 .orElse(null);
     }
 
-    /** Whether the substitute can take its place, provided that it has no values. */
+    /** Whether the substitute can take its place, provided that it has no values, without undoing what another engine did. */
     public boolean isReplaceable(Table table) {
         Set<Integer> ids = TypeUtil.indexById(StructType.of(column)).keySet();
         return substitute != null
+                && substitute.name().matches(Pattern.quote(column.name()) + "_\\d+")
+                && covers(substitute, column)
                 && table.specs().values().stream()
                         .flatMap(spec -> spec.fields().stream())
                         .noneMatch(field -> ids.contains(field.sourceId()))
                 && table.sortOrders().values().stream()
                         .flatMap(order -> order.fields().stream())
                         .noneMatch(field -> ids.contains(field.sourceId()));
+    }
+
+    /** Whether {@code other} has the type or a wider one, the description and the fields of {@code column}. */
+    private static boolean covers(@Nullable NestedField other, NestedField column) {
+        if (other == null || (column.doc() != null && !column.doc().equals(other.doc()))) {
+            return false;
+        }
+        Type type = column.type();
+        if (!type.isNestedType()) {
+            return type.equals(other.type())
+                    || (other.type().isPrimitiveType()
+                            && TypeUtil.isPromotionAllowed(type, other.type().asPrimitiveType()));
+        }
+        if (type.typeId() != other.type().typeId()) {
+            return false;
+        }
+        StructType others = StructType.of(other.type().asNestedType().fields());
+        return type.asNestedType().fields().stream().allMatch(field -> covers(others.field(field.name()), field));
     }
 
     /**

@@ -27,7 +27,7 @@ public final class ColumnIdCheck {
         this.table = table;
     }
 
-    /** For a table that was rewritten, reads the manifests and one footer of each rewrite. */
+    /** For a table that was rewritten, reads the manifests and one footer of each rewrite, and a column that seems damaged. */
     public static ColumnIdCheck of(Table table) {
         ColumnIdCheck check = new ColumnIdCheck(table);
         Snapshot current = table.currentSnapshot();
@@ -46,8 +46,16 @@ public final class ColumnIdCheck {
     private void add(List<DataFile> files) {
         if (!files.isEmpty()) {
             StrayColumn.in(table, files.get(0))
+                    .filter(stray -> !isRenamed(stray, files))
                     .ifPresent(stray -> files.forEach(file -> strays.put(file.location(), stray)));
         }
+    }
+
+    /** A column also seems stray if it was renamed, and all schemas with its first name have been removed. But it has values. */
+    private boolean isRenamed(StrayColumn stray, List<DataFile> files) {
+        int id = stray.column().fieldId();
+        return table.schema().findField(id) != null
+                && files.stream().anyMatch(file -> StrayColumn.hasValues(table, file, stray.fileColumns(), id));
     }
 
     /** Whether the metadata alone shows the damage, as it does until the first repair. */

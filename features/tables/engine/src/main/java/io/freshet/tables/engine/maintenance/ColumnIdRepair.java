@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.columns.MisnamedColumn;
+import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.ForeignChange;
 import io.freshet.tables.engine.rows.FileRows;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
@@ -53,6 +55,19 @@ public final class ColumnIdRepair {
     /** Whether the table must be repaired before it gets rows or columns. Reads no file. */
     public static boolean isDue(Table table) {
         return ColumnIdCheck.isInMetadata(table);
+    }
+
+    /**
+     * Also finds the damage that only the files show, because the column with the first of their IDs was dropped. Files that cannot
+     * be read are left to maintenance.
+     */
+    public static boolean isDueByFiles(Table table) {
+        try {
+            return ColumnIdCheck.of(table).finding().isPresent();
+        } catch (RuntimeException e) {
+            LOG.warn("Failed to check the column IDs in the files of {}: {}", table.name(), e.getMessage());
+            return isDue(table);
+        }
     }
 
     /** Does nothing to an intact table. Fails with UNAVAILABLE if other commits have prevented the repair. */
@@ -110,6 +125,9 @@ public final class ColumnIdRepair {
     /** The IDs of the misnamed columns that have a substitute and no values, and of the fields within them. */
     private Set<Integer> replaceableIds(Map<String, StrayColumn> strays) {
         Set<Integer> ids = new HashSet<>();
+        if (hasForeignBranch()) {
+            return ids;
+        }
         for (MisnamedColumn misnamed : MisnamedColumn.in(table)) {
             int id = misnamed.column().fieldId();
             if (misnamed.isReplaceable(table) && files().stream().noneMatch(task -> hasValues(task, strays, id))) {
@@ -118,6 +136,14 @@ public final class ColumnIdRepair {
             }
         }
         return ids;
+    }
+
+    /** Branches share the table's columns, and may have values in any of them. */
+    private boolean hasForeignBranch() {
+        return table.refs().entrySet().stream()
+                .anyMatch(ref -> ref.getValue().isBranch()
+                        && !ref.getKey().equals(SnapshotRef.MAIN_BRANCH)
+                        && !ref.getKey().equals(Claim.BRANCH));
     }
 
     private boolean hasValues(FileScanTask task, Map<String, StrayColumn> strays, int id) {
@@ -135,7 +161,6 @@ public final class ColumnIdRepair {
             if (stray != null
                     && stray.collides(id ->
                             id > lastRecordedId || (table.schema().findField(id) != null && !replaced.contains(id)))) {
-                requireEmpty(task, stray);
                 damaged.add(task);
             }
         }
@@ -149,17 +174,6 @@ public final class ColumnIdRepair {
                     throw interrupted("its files were modified concurrently");
                 }
             }
-        }
-    }
-
-    /** A column also seems stray if it was renamed, and all schemas with its first name have been removed. */
-    private void requireEmpty(FileScanTask task, StrayColumn stray) {
-        NestedField column = stray.column();
-        if (StrayColumn.hasValues(table, task.file(), stray.fileColumns(), column.fieldId())) {
-            throw new FreshetException(
-                    ErrorKind.CORRUPT,
-                    "The file " + task.file().location() + " has values in a column " + column.name()
-                            + " that no schema of " + table.name() + " has; compact the table with another engine");
         }
     }
 

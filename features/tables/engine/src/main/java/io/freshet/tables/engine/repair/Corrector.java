@@ -79,7 +79,7 @@ final class Corrector {
             position = stream.resume(); // another engine has expired the snapshots with offsets
         }
         Rewrites.align(table);
-        if (ColumnIdRepair.isDue(table)) {
+        if (ColumnIdRepair.isDueByFiles(table)) {
             new ColumnIdRepair(table, randomness).run();
             position = stream.read();
         }
