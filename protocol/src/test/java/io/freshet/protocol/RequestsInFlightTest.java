@@ -25,15 +25,27 @@ class RequestsInFlightTest extends ServerOnSockets {
     private static final int SENT = 1_000;
 
     private final LinkedBlockingDeque<KafkaRequest> waiting = new LinkedBlockingDeque<>();
+    private final AtomicInteger handled = new AtomicInteger();
+    private volatile boolean hasEnded;
 
     @BeforeEach
     void startStalled() {
-        start(config().withLimits(config().limits().withRequestMemoryBytes(MEMORY_BYTES)), waiting::add);
+        start(config().withLimits(config().limits().withRequestMemoryBytes(MEMORY_BYTES)), request -> {
+            handled.incrementAndGet();
+            waiting.add(request);
+            if (hasEnded) {
+                completeAll();
+            }
+        });
     }
 
+    /** A disconnect frees its request's memory at once, so the event loop can start further requests before it closes the connection. */
     @AfterEach
     void completeAll() {
-        waiting.forEach(request -> request.disconnect("the test has ended"));
+        hasEnded = true;
+        for (KafkaRequest request = waiting.poll(); request != null; request = waiting.poll()) {
+            request.disconnect("the test has ended");
+        }
     }
 
     @Test
@@ -76,6 +88,25 @@ class RequestsInFlightTest extends ServerOnSockets {
             }
             await().until(() -> memoryInUse() == 0);
             assertThat(flood(third, small(), alone)).isEqualTo(alone);
+        }
+    }
+
+    @Test
+    void aBusyEventLoopStartsMoreRequestsBeforeADisconnectTakesEffect() throws Exception {
+        CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
+        try (RawClient client = new RawClient(port)) {
+            int admitted = flood(client, small(), 300);
+            KafkaRequest first = waiting.remove();
+            first.runOnEventLoop(mayContinue::join);
+            respond(first);
+            completeAll();
+            mayContinue.complete(true);
+
+            await().until(() -> meters.get("freshet.network.connections").gauge().value() == 0);
+            assertThat(handled).hasValueGreaterThan(admitted);
+            await().untilAsserted(() -> assertThat(memoryInUse()).isZero());
+        } finally {
+            mayContinue.complete(true);
         }
     }
 
