@@ -60,10 +60,10 @@
     <!-- Libraries: one place for every version; why each is here stands in DEPENDENCIES.md. -->
     <kafka.version>4.4.0</kafka.version>
     <kafka.tools.version>4.3.1</kafka.tools.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <awssdk.version>2.56.0</awssdk.version>
     <google.auth.version>1.48.0</google.auth.version>
-    <guava.version>33.7.1-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <httpclient.version>5.6.4</httpclient.version>
     <azure.identity.version>1.18.4</azure.identity.version>
     <msk.iam.version>2.4.0</msk.iam.version>
@@ -77,14 +77,20 @@
     <picocli.version>4.7.7</picocli.version>
     <jose4j.version>0.9.6</jose4j.version>
     <iceberg.version>1.12.0</iceberg.version>
+    <!-- From 1.18, files with floating-point columns have a column order that some engines cannot read. See ColumnOrderTest. -->
     <parquet.version>1.17.1</parquet.version>
+    <parquet.jackson.version>1.18.2</parquet.jackson.version>
     <hadoop.version>3.4.3</hadoop.version>
     <duckdb.version>2.0.0.1</duckdb.version>
-    <sqlite.version>3.50.3.0</sqlite.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <log4j.version>2.25.4</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <lz4.version>1.11.2</lz4.version>
+    <lz4.version>1.14.1</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <reactor.version>3.9.0</reactor.version>
+    <wire.version>7.2.2</wire.version>
     <jackson.version>2.21.7</jackson.version>
 
     <junit.version>6.1.3</junit.version>
@@ -252,6 +258,9 @@
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
 
       <dependency>
         <groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version>
@@ -283,6 +292,8 @@
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></dependency>
       <!-- The version that Iceberg uses. -->
       <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.6.23</version></dependency>
+      <!-- Contains only Parquet's copy of Jackson, so it can be newer than the other modules. -->
+      <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-jackson</artifactId><version>${parquet.jackson.version}</version></dependency>
       <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-column</artifactId><version>${parquet.version}</version></dependency>
       <dependency>
         <!-- The version that Iceberg uses. -->
@@ -296,11 +307,11 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>5.3.3</version>
+        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version>
         <exclusions>
           <!-- for generating code -->
           <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
-          <exclusion><groupId>com.squareup</groupId><artifactId>javapoet</artifactId></exclusion>
+          <exclusion><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId></exclusion>
           <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet</artifactId></exclusion>
           <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
           <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>

@@ -20,7 +20,7 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.0</version></dependency>
     <!-- Only to compile the test kit. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.2.18.Final</version><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.2.21.Final</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.4</version><scope>provided</scope></dependency>
   </dependencies>
   <!-- This build is separate from Freshet's, so it compiles the test kit itself. -->

@@ -1,24 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the jars of the distribution, so that a security update reaches every copy of a library. */
 class ShippedLibrariesIT {
     private static final String FROM_VERSION = "-[0-9].*";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"lz4-java", "jackson-core", "jackson-databind", "jackson-annotations", "log4j-core"})
-    void theToolsHaveTheServersVersion(String library) {
-        assertThat(jars("lib/tools", library)).hasSize(1).isEqualTo(jars("lib", library));
+    /** Kafka's own jars are exempt, because the tools use another release of Kafka. */
+    @Test
+    void eachLibraryHasOneVersionInAllDirectories() {
+        Map<String, Set<String>> versions = Stream.of("lib", "lib/table", "lib/tools")
+                .flatMap(directory -> jars(directory, "(?!kafka[-_]).+").stream())
+                .collect(groupingBy(
+                        jar -> jar.replaceFirst(FROM_VERSION, ""),
+                        mapping(jar -> jar.replaceFirst("(-(linux|osx|windows)-.*)?\\.jar$", ""), toSet())));
+
+        assertThat(jars("lib/tools", "(lz4-java|snappy-java|zstd-jni)")).hasSize(3);
+        assertThat(versions.values()).filteredOn(jars -> jars.size() > 1).isEmpty();
     }
 
     @Test
