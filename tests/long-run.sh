@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests that are too long for CI, one part after the other; all parts take about twelve hours on two cores. Arguments select parts.
 # A failed part does not stop the others. The exit code is 1 if any part failed.
-# A part also fails if a system test is skipped because a program is missing. On Debian, .ci/install installs them all.
+# A part also fails if a system test is skipped because a program is missing. On Debian, '.ci/install tools clients long' installs them all.
 #
 #   system      the system tests that are marked @LongRun
 #   soak        all features at once on a secured cluster for MINUTES (120) minutes, from the previous release to a restore
@@ -59,7 +59,7 @@ run_migrations() {
   migrate 3 $((first + single)) $((seeds - single)) || status=1
   return "$status"
 }
-run_ecosystem() { tests/ecosystem/run.sh; }
+run_ecosystem() { PATH=$PATH:$PWD/target/mysql/bin tests/ecosystem/run.sh; }
 run_registry() { tests/registry/run.sh; }
 run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }

@@ -43,7 +43,7 @@ jobs:
           cache: maven
       - run: ./mvnw -B -ntp verify
       - run: .ci/smoke
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: jdk-${{ matrix.jdk }}

@@ -13,10 +13,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # All parts except ecosystem, which needs database servers that .ci/install does not install.
-        part: [system, soak, sources, migrations, registry, kafka, seeds, kills, faults, express, clouds, fuzz, parsers]
+        # The lint shard of .ci/run checks that these are all parts of tests/long-run.sh.
+        part: [system, soak, sources, migrations, ecosystem, registry, kafka, seeds, kills, faults, replicated, express, clouds, fuzz, parsers]
     uses: ./.github/workflows/tests.yml
     with:
-      command: .ci/install tools clients && tests/long-run.sh ${{ matrix.part }}
+      command: .ci/install tools clients long && tests/long-run.sh ${{ matrix.part }}
       name: long-${{ matrix.part }}
       minutes: 330
+
+  advisories:
+    uses: ./.github/workflows/tests.yml
+    with:
+      command: .ci/install tools linters && bin/release && .ci/scan
+      name: advisories
+      minutes: 30

@@ -32,7 +32,12 @@ jobs:
         env:
           IMAGE: ${{ steps.image.outputs.name }}
       - run: .ci/smoke target/release/freshet-*-linux-amd64.tgz
-      - uses: actions/upload-artifact@v4
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/scan
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release
@@ -63,7 +68,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: target/release
@@ -89,7 +94,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - run: |

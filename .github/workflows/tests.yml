@@ -33,19 +33,21 @@ jobs:
           fetch-depth: 0 # the upgrade tests build the previous release
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: |
           echo "USER_HOME=$(getent passwd "$(id -u)" | cut -d: -f6)" >>"$GITHUB_ENV" # Java ignores HOME
-      - uses: actions/cache@v4
+          # GitHub would evaluate hashFiles again after the job, as a user who cannot read the directories that tests leave.
+          echo "POMS_HASH=$(git ls-files --stage '*pom.xml' | git hash-object --stdin)" >>"$GITHUB_ENV"
+      - uses: actions/cache@v5
         with:
           path: ${{ env.USER_HOME }}/.m2/repository
-          key: maven-${{ inputs.name }}-${{ hashFiles('**/pom.xml') }}
+          key: maven-${{ inputs.name }}-${{ env.POMS_HASH }}
           restore-keys: maven-
       - run: ${{ inputs.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
           name: ${{ inputs.name }}
