@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.metrics.Series;
+import io.freshet.cli.reference.MetricsReference;
 import io.freshet.server.BrokerServer;
 import java.io.IOException;
 import java.net.URI;
@@ -45,10 +45,6 @@ class ReleasedNamesIT {
     private static final Path LIST = Path.of("src", "test", "resources", "released-names.txt");
     private static final Set<String> NOT_FOR_USERS = Set.of("assembly.xml", "package-linux", "pom.xml", "release");
 
-    /** There from the first trouble on, which a test may have or not. */
-    private static final Set<String> OF_TROUBLE =
-            Set.of("metric freshet_network_errors_total", "metric freshet_objectstore_retries_total");
-
     private static final Pattern METRIC = Pattern.compile("(?m)^# TYPE (freshet_\\w+)");
 
     @TempDir
@@ -62,6 +58,7 @@ class ReleasedNamesIT {
         addCommands(Freshet.commandLine(), found);
         addCommands(KafkaStorage.commandLine(), found);
         addScripts(found);
+        MetricsReference.names().forEach(name -> found.add("metric " + name));
         addServed(named(released, "route "), found);
 
         if (Boolean.getBoolean("freshet.released.write")) {
@@ -136,12 +133,10 @@ class ReleasedNamesIT {
                     found.add("route " + route);
                 }
             }
-            Stream.of(Series.values()).forEach(series -> found.add("metric " + series.queryName()));
             String metrics = pages.get("/metrics").body();
             found.addAll(METRIC.matcher(metrics)
                     .results()
                     .map(match -> "metric " + match.group(1))
-                    .filter(name -> !OF_TROUBLE.contains(name))
                     .collect(Collectors.toSet()));
         }
     }

@@ -7,11 +7,12 @@ import io.freshet.broker.metrics.FreshetMeters;
 import io.freshet.broker.metrics.Series;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes docs/reference/metrics.md from {@link Series} and {@link FreshetMeters}; a test keeps the file fresh. */
-final class MetricsReference {
+public final class MetricsReference {
     private static final String BEGINNING = """
             # Metrics
 
@@ -81,7 +82,23 @@ final class MetricsReference {
             its event first occurs. The controller listener reports the `freshet_network_*` metrics as `freshet_controller_network_*`.
             """;
 
+    private static final MetricGroup BACKUP = MetricGroup.of("Backup", """
+            freshet_backup_age_seconds | | Time since the newest point, or since the oldest record whose upload is overdue. `+Inf` if there is no point, or if the newest one is damaged
+            freshet_backup_size_bytes | | Size of all objects in the backup
+            freshet_backup_damaged_objects | scope | Objects known to be missing or damaged in the `source`, the `newest_point` or `older_points`
+            """);
+
     private MetricsReference() {}
+
+    /** The names of all defined metrics, including those that appear only with their first event. */
+    public static Set<String> names() {
+        return Stream.concat(
+                        Stream.concat(groups().stream(), Stream.of(BACKUP))
+                                .flatMap(group -> group.metrics().stream())
+                                .map(MetricGroup.Metric::name),
+                        Stream.of(Series.values()).map(Series::queryName))
+                .collect(Collectors.toSet());
+    }
 
     static List<MetricGroup> groups() {
         return Stream.concat(
@@ -107,17 +124,7 @@ final class MetricsReference {
         text.append(
                 "\n### Backup\n\nThe [backup process](../operations/backup.md#monitoring) serves these metrics, not a node.\n");
         text.append("\n| Metric | Labels | Description |\n|---|---|---|\n");
-        row(
-                text,
-                "freshet_backup_age_seconds",
-                "",
-                "Time since the newest point, or since the oldest record whose upload is overdue. `+Inf` if there is no point, or if the newest one is damaged");
-        row(text, "freshet_backup_size_bytes", "", "Size of all objects in the backup");
-        row(
-                text,
-                "freshet_backup_damaged_objects",
-                "scope",
-                "Objects known to be missing or damaged in the `source`, the `newest_point` or `older_points`");
+        BACKUP.metrics().forEach(meter -> row(text, meter.name(), meter.labels(), meter.description()));
         return text.toString();
     }
 

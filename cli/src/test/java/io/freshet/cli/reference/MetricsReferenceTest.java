@@ -4,7 +4,6 @@ package io.freshet.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.MetricGroup;
-import io.freshet.broker.metrics.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,10 @@ class MetricsReferenceTest {
     private static final Pattern LANE_METER_NAME =
             Pattern.compile("(?:prefix \\+ |metrics\\.gauge\\(\\s*)\"([a-z.]+)\"");
 
+    private static final Pattern COMPACTION_METER_NAME = Pattern.compile("meters\\.gauge\\(\\s*\"([a-z.]+)\"");
+
+    private static final Set<String> SUFFIXES = Set.of("", "_total", "_seconds", "_bytes", "_bytes_total");
+
     /** Strings that look like meter names but are not. */
     private static final Set<String> NOT_METERS =
             Set.of("freshet.wal.s3.stores.available", "freshet.store.uri", "freshet.storage.location");
@@ -42,12 +45,7 @@ class MetricsReferenceTest {
 
     @Test
     void everyReleasedMetricIsExplained() throws IOException {
-        Set<String> explained = Stream.concat(
-                        MetricsReference.groups().stream()
-                                .flatMap(part -> part.metrics().stream())
-                                .map(MetricGroup.Metric::name),
-                        Stream.of(Series.values()).map(Series::queryName))
-                .collect(Collectors.toSet());
+        Set<String> explained = MetricsReference.names();
         assertThat(Files.readAllLines(RELEASED).stream()
                         .filter(name -> name.startsWith("metric "))
                         .map(name -> name.substring("metric ".length()))
@@ -56,7 +54,7 @@ class MetricsReferenceTest {
                 .isEmpty();
     }
 
-    /** The released names come from a broker without tables or failures, so they omit the meters that are registered on demand. */
+    /** The released names come from the definitions, so each meter needs one, even if it is registered only on demand. */
     @Test
     void everyMeterInTheSourcesIsExplained() throws IOException {
         Set<String> explained = MetricsReference.groups().stream()
@@ -69,9 +67,14 @@ class MetricsReferenceTest {
                 .contains(
                         "freshet.wal.used", "freshet.table.rows", "freshet.wal.s3.puts", "freshet.wal.express.stalled");
         assertThat(meters)
-                .filteredOn(meter -> Stream.of("", "_total", "_seconds", "_bytes", "_bytes_total")
+                .filteredOn(meter -> SUFFIXES.stream()
                         .noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
                 .as("meters without a row in FreshetMeters or in the definition of their feature")
+                .isEmpty();
+        assertThat(explained)
+                .filteredOn(name -> meters.stream()
+                        .noneMatch(meter -> SUFFIXES.stream().anyMatch(suffix -> name.equals(meter.replace('.', '_') + suffix))))
+                .as("rows without a meter, which would hide the loss of a released metric")
                 .isEmpty();
     }
 
@@ -82,8 +85,11 @@ class MetricsReferenceTest {
                 for (Path file :
                         files.filter(path -> path.toString().endsWith(".java")).toList()) {
                     String source = Files.readString(file);
-                    if (source.contains("import io.micrometer.")) {
+                    if (source.contains("import io.micrometer.") || source.contains(".meters().")) {
                         METER_NAME.matcher(source).results().forEach(match -> names.add(match.group(1)));
+                    }
+                    if (file.endsWith("CompactionService.java")) {
+                        COMPACTION_METER_NAME.matcher(source).results().forEach(match -> names.add("freshet.compaction." + match.group(1)));
                     }
                     if (file.endsWith("S3Wal.java") || file.endsWith("S3WalMetrics.java")) {
                         LANE_METER_NAME.matcher(source).results().forEach(match -> {
