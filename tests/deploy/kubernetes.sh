@@ -8,7 +8,7 @@
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
 chart=$root/deploy/helm/freshet
-previous_commit=aba9161e
+previous_commit=a0e76af5
 previous=$root/target/deploy/$previous_commit
 parts=$here/kubernetes
 load=$STATE/load

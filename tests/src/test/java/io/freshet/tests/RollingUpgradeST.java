@@ -9,19 +9,12 @@ import io.freshet.tests.kit.Expects;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.cluster.ClusterPlan;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -55,11 +48,23 @@ class RollingUpgradeST {
     Path directory;
 
     @Test
-    void upgradesRollsBackAndEnablesTheExpressWal() throws Exception {
+    void upgradesAndRollsBackOnTheDefaultWal() throws Exception {
+        upgradeAndRollBack(Map.of(), "Ended the express WAL");
+    }
+
+    @Test
+    @LongRun
+    void upgradesAndRollsBackOnTheS3Wal() throws Exception {
+        upgradeAndRollBack(Map.of("wal.lanes", "s3", "wal.lane", "s3"), "Fenced the S3 WAL");
+    }
+
+    /** @param takeover what a broker logs when it takes over the expected WAL */
+    private void upgradeAndRollBack(Map<String, String> walSettings, String takeover) throws Exception {
         ReleasedBuild released = ReleasedBuild.last();
         ClusterPlan plan = Cluster.of(directory.resolve("cluster"), NODES)
                 .distribution(released.distribution())
-                .settings(SETTINGS);
+                .settings(SETTINGS)
+                .settings(walSettings);
         try (Cluster cluster = plan.formattedBy(released::format).start();
                 LoadedCluster loaded = LoadedCluster.start(cluster, directory.resolve("history.jsonl"))) {
             loaded.awaitProgress("started the released version");
@@ -67,8 +72,13 @@ class RollingUpgradeST {
 
             short releasedLevel = level(cluster);
             upgradeAndRollBackOneNode(cluster, loaded, released.distribution());
+            assertThat(cluster.log(2) + cluster.log(3) + cluster.log(NODES)).contains(takeover);
             upgradeAllNodes(cluster, loaded, releasedLevel);
-            enableExpressWal(cluster, loaded);
+
+            // The cluster must keep its WAL.
+            long takeovers = countInVoterLogs(cluster, takeover);
+            loaded.killAndRestart(NODES);
+            assertThat(countInVoterLogs(cluster, takeover)).isGreaterThan(takeovers);
 
             loaded.awaitTable();
             loaded.finishAndVerify();
@@ -93,46 +103,25 @@ class RollingUpgradeST {
     }
 
     /** If this version adds no feature level, the rejected level is unknown to all nodes, and the last step changes nothing. */
-    private void upgradeAllNodes(Cluster cluster, LoadedCluster loaded, short releasedLevel) throws Exception {
+    private static void upgradeAllNodes(Cluster cluster, LoadedCluster loaded, short releasedLevel) throws Exception {
         for (int id : cluster.voters()) {
-            upgradeAndAddExpressWal(cluster, loaded, id);
+            loaded.replace(id, FreshetProcess.distribution());
         }
         assertThatThrownBy(() -> raiseLevel(cluster, (short) (releasedLevel + 1)))
                 .hasCauseInstanceOf(InvalidUpdateVersionException.class);
         loaded.killAndRestart(NODES);
-        upgradeAndAddExpressWal(cluster, loaded, NODES);
+        loaded.replace(NODES, FreshetProcess.distribution());
         assertThat(level(cluster)).isEqualTo(releasedLevel);
         raiseLevel(cluster, NEW_LEVEL);
         loaded.awaitProgress("raised " + FEATURE);
     }
 
-    private void upgradeAndAddExpressWal(Cluster cluster, LoadedCluster loaded, int id) throws Exception {
-        List<String> stores = new ArrayList<>();
-        for (String name : List.of("express-a", "express-b", "express-c")) {
-            stores.add(Files.createDirectories(directory.resolve(name)).toUri().toString());
-        }
-        String settings = "\nwal.lanes=s3,express\nwal.express.puts.per.second=10\nwal.express.uris="
-                + String.join(",", stores) + "\n";
-        Files.writeString(cluster.propertiesFile(id), settings, StandardOpenOption.APPEND);
-        loaded.replace(id, FreshetProcess.distribution());
-    }
-
-    private static void enableExpressWal(Cluster cluster, LoadedCluster loaded) throws Exception {
-        try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.TOPIC, LoadedCluster.CHECKED_TOPIC),
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry("wal.lane", "express"), AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-        }
-        loaded.awaitProgress("selected the express WAL");
-        loaded.killAndRestart(NODES);
-        StringBuilder logs = new StringBuilder();
+    private static long countInVoterLogs(Cluster cluster, String text) throws Exception {
+        long count = 0;
         for (int id : cluster.voters()) {
-            logs.append(cluster.log(id));
+            count += cluster.log(id).lines().filter(line -> line.contains(text)).count();
         }
-        assertThat(logs).contains("Ended the express WAL");
+        return count;
     }
 
     private static short level(Cluster cluster) throws Exception {

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class Operations implements AutoCloseable {
     static final String UNDELETED = "drafts";
 
-    private static final Map<String, String> REPLICATED_WAL =
-            Map.of("wal.lanes", "express,block,s3", "wal.lane", "express");
-
     private final Site site;
     private final Journal journal;
     private @Nullable Process backup;
@@ -32,27 +29,20 @@ final class Operations implements AutoCloseable {
         this.journal = journal;
     }
 
-    /** Upgrades the cluster, and makes the replicated WAL its default. */
+    /** Upgrades the cluster, and starts its backup. */
     void upgrade(CheckedRound load) throws Exception {
         for (int id : Site.VOTERS) {
-            restart("upgrade", id, load, () -> site.cluster().install(id, FreshetProcess.distribution()));
+            journal.disturb("upgrade " + id, () -> {
+                site.cluster().stop(id);
+                site.cluster().install(id, FreshetProcess.distribution());
+                site.start(List.of(id));
+                load.awaitProgress();
+            });
         }
         site.run("kafka-features.sh KAFKA upgrade --feature freshet.version=" + FreshetVersion.SUPPORTED.newest());
-        for (int id : Site.VOTERS) {
-            restart("reconfigure", id, load, () -> configure(id, REPLICATED_WAL));
-        }
         site.run(
                 "kafka-configs.sh KAFKA --entity-type brokers --entity-default --alter --add-config undo.retention.ms=300000");
         backup = site.spawn("backup", site.command(FreshetProcess.distribution(), backupCommand() + " --follow"));
-    }
-
-    private void restart(String reason, int id, CheckedRound load, Journal.Action change) throws Exception {
-        journal.disturb(reason + " " + id, () -> {
-            site.cluster().stop(id);
-            change.run();
-            site.start(List.of(id));
-            load.awaitProgress();
-        });
     }
 
     private String backupCommand() {
@@ -67,7 +57,6 @@ final class Operations implements AutoCloseable {
     void addBroker() throws Exception {
         journal.disturb("add a broker", () -> {
             site.cluster().install(Site.EXTRA_BROKER, FreshetProcess.distribution());
-            configure(Site.EXTRA_BROKER, REPLICATED_WAL);
             site.start(List.of(Site.EXTRA_BROKER));
             Site.eventually("partitions on the new broker").until(this::isExtraBrokerLeading);
         });

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
-/** Three secured voters in three zones on the default WAL of 0.4.0, a fourth broker that is not started, and the tools of their operator. */
+/** Three secured voters in three zones whose default is the replicated WAL, a fourth broker that is not started, and the tools of their operator. */
 record Site(Path directory, Cluster cluster, Stores stores, Security security) implements AutoCloseable {
     static final List<String> ZONES = List.of("a", "b", "c");
     static final List<Integer> VOTERS = List.of(1, 2, 3);
@@ -36,7 +36,8 @@ record Site(Path directory, Cluster cluster, Stores stores, Security security) i
 
     /** Caches are small, and periods of hours are minutes, so that the cluster reaches a steady state. */
     private static final String SETTINGS = """
-            wal.lanes=block,s3
+            wal.lanes=express,block,s3
+            wal.lane=express
             wal.capacity.bytes=33554432
             wal.s3.capacity.bytes=16777216
             wal.s3.puts.per.second=2

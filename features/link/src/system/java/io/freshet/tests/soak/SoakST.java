@@ -35,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Expects({
     Expects.LOST_SESSION,
     Expects.LOST_STORE,
-    "Exhausted max retries (for|to complete) (write state|read state summary) RPC",
-    "The share coordinator failed to apply the metadata image" // 0.4.0, when it stops
+    "Exhausted max retries (for|to complete) (write state|read state summary) RPC"
 })
 class SoakST {
     /** In a shorter run, retention and compaction do not reach a steady state. */
