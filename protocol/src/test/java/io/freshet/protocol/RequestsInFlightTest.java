@@ -102,7 +102,8 @@ class RequestsInFlightTest extends ServerOnSockets {
             completeAll();
             mayContinue.complete(true);
 
-            await().until(() -> meters.get("freshet.network.connections").gauge().value() == 0);
+            await().until(() ->
+                    meters.get("freshet.network.connections").gauge().value() == 0);
             assertThat(handled).hasValueGreaterThan(admitted);
             await().untilAsserted(() -> assertThat(memoryInUse()).isZero());
         } finally {

@@ -67,13 +67,14 @@ class MetricsReferenceTest {
                 .contains(
                         "freshet.wal.used", "freshet.table.rows", "freshet.wal.s3.puts", "freshet.wal.express.stalled");
         assertThat(meters)
-                .filteredOn(meter -> SUFFIXES.stream()
-                        .noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
+                .filteredOn(meter ->
+                        SUFFIXES.stream().noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
                 .as("meters without a row in FreshetMeters or in the definition of their feature")
                 .isEmpty();
         assertThat(explained)
                 .filteredOn(name -> meters.stream()
-                        .noneMatch(meter -> SUFFIXES.stream().anyMatch(suffix -> name.equals(meter.replace('.', '_') + suffix))))
+                        .noneMatch(meter ->
+                                SUFFIXES.stream().anyMatch(suffix -> name.equals(meter.replace('.', '_') + suffix))))
                 .as("rows without a meter, which would hide the loss of a released metric")
                 .isEmpty();
     }
@@ -89,7 +90,10 @@ class MetricsReferenceTest {
                         METER_NAME.matcher(source).results().forEach(match -> names.add(match.group(1)));
                     }
                     if (file.endsWith("CompactionService.java")) {
-                        COMPACTION_METER_NAME.matcher(source).results().forEach(match -> names.add("freshet.compaction." + match.group(1)));
+                        COMPACTION_METER_NAME
+                                .matcher(source)
+                                .results()
+                                .forEach(match -> names.add("freshet.compaction." + match.group(1)));
                     }
                     if (file.endsWith("S3Wal.java") || file.endsWith("S3WalMetrics.java")) {
                         LANE_METER_NAME.matcher(source).results().forEach(match -> {

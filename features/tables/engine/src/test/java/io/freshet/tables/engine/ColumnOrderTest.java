@@ -30,7 +30,8 @@ class ColumnOrderTest {
                         new LocalInputFile(all.filter(one -> one.toString().endsWith(".parquet"))
                                 .findFirst()
                                 .orElseThrow()))) {
-            PrimitiveType price = file.getFileMetaData().getSchema().getType("price").asPrimitiveType();
+            PrimitiveType price =
+                    file.getFileMetaData().getSchema().getType("price").asPrimitiveType();
             assertThat(price.getPrimitiveTypeName()).isEqualTo(PrimitiveType.PrimitiveTypeName.DOUBLE);
             assertThat(price.columnOrder()).isEqualTo(ColumnOrder.typeDefined());
         }
