@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.kit.Command;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.workload.Workload;
 import io.freshet.tests.workload.WorkloadOptions;
@@ -66,10 +67,12 @@ final class LoadedCluster implements AutoCloseable {
 
     void killAndRestart(int id) throws Exception {
         awaitLeadership(id);
+        FaultErrors.LOST_SESSION.allow();
         cluster.kill(id);
         awaitProgress("killed node " + id);
         cluster.start(id);
         cluster.awaitReady();
+        FaultErrors.end();
     }
 
     /** Moves a partition to the broker, so that its WAL has records for another broker to take over. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.metadata.FreshetVersion;
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.cluster.ClusterPlan;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Cluster
 @RunsAlone
 @NullMarked
-@Expects(Expects.LOST_SESSION)
 class RollingUpgradeST {
     private static final String FEATURE = "freshet.version";
     private static final short NEW_LEVEL = FreshetVersion.SUPPORTED.newest();
@@ -92,6 +91,7 @@ class RollingUpgradeST {
 
         // An upgraded broker serves after its lease has expired, so it must notice the fence of a released one.
         loaded.awaitLeadership(1);
+        FaultErrors.LOST_SESSION.allow();
         cluster.pause(1);
         loaded.awaitProgress("paused node 1");
         cluster.resume(1);
@@ -99,6 +99,7 @@ class RollingUpgradeST {
         loaded.awaitProgress("resumed node 1");
 
         loaded.awaitLeadership(1);
+        FaultErrors.end();
         loaded.replace(1, released);
     }
 
