@@ -185,7 +185,6 @@ public final class MetadataNodes {
             Process process,
             BiFunction<MirrorHost, MetadataLog, CommitPath> path) {
         MetaProperties properties = checkedProperties(config);
-        DirectoryOrigin.markIfUnused(config.directory());
         String clusterId = properties.clusterId().orElseThrow();
         RaftLogSettings settings = new RaftLogSettings(
                 config.directory(),

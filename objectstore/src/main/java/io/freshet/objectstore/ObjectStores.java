@@ -92,6 +92,24 @@ public final class ObjectStores {
                 new MeteredDriver(driver(parsed, environment, retries, meter, clock), meter), retries, randomness);
     }
 
+    /** Opens a store in the background once {@code prerequisite} has succeeded. Until then, each request runs it again. */
+    public static ObjectStore openAfter(
+            Runnable prerequisite,
+            String uri,
+            MeterRegistry meters,
+            Clock clock,
+            Scheduler scheduler,
+            Randomness randomness) {
+        StoreUri parsed = StoreUri.parse(uri);
+        RequestMeter meter = new RequestMeter(meters, clock);
+        Retries retries = new Retries(policyOf(parsed, RetryPolicy.STANDARD), scheduler, randomness, meter);
+        StoreDriver driver = new DetachedDriver(address(uri).name(), false, () -> {
+            prerequisite.run();
+            return driver(parsed, System.getenv(), retries, meter, clock);
+        });
+        return new RetryingObjectStore(new MeteredDriver(driver, meter), retries, randomness);
+    }
+
     /**
      * Opens a store for WAL slots without blocking. Its defaults are {@code attemptTimeoutMs=2000}, {@code maxAttempts=3} and {@code
      * pace=false}, and its metrics are {@code freshet.wal.store.*}.

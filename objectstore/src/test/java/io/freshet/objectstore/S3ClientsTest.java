@@ -177,7 +177,7 @@ class S3ClientsTest {
     void bothTryTheDirectRouteOfAnExistingClusterIfTheProxyForHttpsFails(String client) throws IOException {
         try (RawServer proxy = new RawServer();
                 RawServer s3 = new RawServer()) {
-            ProxyFallback.setAllowed(true);
+            System.setProperty(ProxyFallback.PROPERTY, "true");
             System.setProperty("https.proxyHost", "127.0.0.1");
             System.setProperty("https.proxyPort", Integer.toString(proxy.port()));
             try (StoreDriver driver = fixture.s3(

@@ -12,6 +12,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.server.UnformattedNode;
+import io.freshet.server.admission.ClusterOrigin;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
 import java.io.IOException;
@@ -96,14 +97,21 @@ public final class AutoFormat {
                             + " the same object store on all brokers and controllers. On a single node, set"
                             + " controller.quorum.bootstrap.servers to localhost and the controller's port");
         }
-        try (OpenStore store = OpenStore.open(config.storageUri());
-                UnformattedNode node = new UnformattedNode(config)) {
-            if (quorum.isController()) {
-                retry(new EmptyController(config, options, store, node::findQuorum, clock)::attempt, node);
-            } else {
-                retry(() -> attemptAsBroker(store), node);
+        try (UnformattedNode node = new UnformattedNode(config)) {
+            retry(this::selectRoutes, node);
+            try (OpenStore store = OpenStore.open(config.storageUri())) {
+                if (quorum.isController()) {
+                    retry(new EmptyController(config, options, store, node::findQuorum, clock)::attempt, node);
+                } else {
+                    retry(() -> attemptAsBroker(store), node);
+                }
             }
         }
+    }
+
+    private Optional<String> selectRoutes() {
+        ClusterOrigin.selectRoutes(config.storageUri());
+        return Optional.empty();
     }
 
     /** A node whose only bootstrap server is another node is not alone. */

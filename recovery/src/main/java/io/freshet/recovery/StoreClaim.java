@@ -109,6 +109,8 @@ public final class StoreClaim {
         }
         long confirmedAtMs =
                 Math.max(Clock.system().wallMs(), known.map(StoreMark::wordMs).orElse(0L) + 1);
-        return new StoreMark(known.map(StoreMark::storeId).orElseGet(Randomness.secure()::nextUuid), confirmedAtMs);
+        return new StoreMark(
+                known.map(StoreMark::storeId).orElseGet(() -> StoreMark.newStoreId(Randomness.secure())),
+                confirmedAtMs);
     }
 }

@@ -10,13 +10,13 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.metadata.DirectoryOrigin;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.FencingStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
 import io.freshet.objectstore.WalStorePool;
+import io.freshet.server.admission.ClusterOrigin;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.storage.StorageConfig;
@@ -72,7 +72,11 @@ public final class StorageWiring {
      */
     OpenedStore openStore(boolean mayFormat) {
         mayBeWrongUri = mayFormat && !MetadataFormat.isFormatted(config.metadataDirectory());
-        FencingStore store = openUnchecked();
+        retried(() -> {
+            ClusterOrigin.selectRoutes(config.storageUri());
+            return true;
+        });
+        FencingStore store = fencing(open());
         try {
             return retried(() -> check(store));
         } catch (RuntimeException e) {
@@ -110,11 +114,27 @@ public final class StorageWiring {
         return new OpenedStore(store, owner, isOurs);
     }
 
-    /** Opens the store without sending a request. */
+    /** Opens the store without waiting for it. */
     FencingStore openUnchecked() {
-        ProxyFallback.setAllowed(DirectoryOrigin.isEarlierRelease(config.metadataDirectory()));
-        ObjectStore store = ObjectStores.open(
+        String uri = config.storageUri();
+        return fencing(
+                ProxyFallback.needsDecision()
+                        ? ObjectStores.openAfter(
+                                () -> ClusterOrigin.selectRoutes(uri),
+                                uri,
+                                runtime.meters(),
+                                runtime.clock(),
+                                runtime.scheduler(),
+                                runtime.randomness())
+                        : open());
+    }
+
+    private ObjectStore open() {
+        return ObjectStores.open(
                 config.storageUri(), runtime.meters(), runtime.clock(), runtime.scheduler(), runtime.randomness());
+    }
+
+    private FencingStore fencing(ObjectStore store) {
         return FencingStore.over(store, config.nodeId(), runtime.scheduler(), runtime.meters());
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -58,6 +59,8 @@ class StoreAdmissionIT {
         }
         assertThat(files("store")).isEqualTo(before);
         assertThat(run("first", "off", "b")).isEqualTo(first);
+        StoreOwner owner = StoreOwner.decode(Files.readAllBytes(temp.resolve("store/meta/owner")), "the owner");
+        assertThat(owner.mark().isOfEarlierRelease()).isFalse();
     }
 
     @Test

@@ -127,8 +127,8 @@ final class BackupCommand implements Callable<Integer> {
 
     private int verify() {
         try (ScratchDirectory scratch = ScratchDirectory.create();
-                OpenStore backup = OpenStore.open(to);
-                OpenStore source = store.uri().map(OpenStore::open).orElse(null)) {
+                OpenStore source = store.uri().map(OpenStore::open).orElse(null);
+                OpenStore backup = OpenStore.open(to)) {
             BackupInspection.Report report = BackupInspection.verify(backup, source, scratch.path());
             report.damaged()
                     .forEach(damage -> print.text(

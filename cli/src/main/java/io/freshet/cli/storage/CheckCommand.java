@@ -22,6 +22,7 @@ import io.freshet.objectstore.ListPrices;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreAddress;
+import io.freshet.server.admission.ClusterOrigin;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ final class CheckCommand implements Callable<Integer> {
             try {
                 for (String uri : uris) {
                     requireDirectory(ObjectStores.address(uri).location());
+                    ClusterOrigin.selectRoutes(uri);
                     stores.add(ObjectStores.open(
                             uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure()));
                 }

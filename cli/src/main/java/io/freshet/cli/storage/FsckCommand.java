@@ -136,7 +136,7 @@ final class FsckCommand implements Callable<Integer> {
     private int verify() {
         NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
-        String uri = storeOption.uri().orElse(overview.storageUri());
+        String uri = storeOption.uriOr(overview.storageUri());
         try (OpenStore store = OpenStore.open(uri)) {
             Fsck.Report report =
                     Fsck.run(node, overview, store, threads, deep, walStores.options(), new RecoveryOutput(print));

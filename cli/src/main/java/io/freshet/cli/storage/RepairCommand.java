@@ -76,7 +76,7 @@ final class RepairCommand implements Callable<Integer> {
     private Repair.Report repair() {
         NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
-        try (OpenStore store = OpenStore.open(storeOption.uri().orElse(overview.storageUri()));
+        try (OpenStore store = OpenStore.open(storeOption.uriOr(overview.storageUri()));
                 OpenStore backup = from == null ? null : OpenStore.open(from);
                 ScratchDirectory scratch = ScratchDirectory.create()) {
             if (backup != null) {

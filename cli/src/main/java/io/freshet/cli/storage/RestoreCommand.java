@@ -11,6 +11,7 @@ import io.freshet.recovery.Restore;
 import io.freshet.recovery.RestoreReport;
 import io.freshet.recovery.backup.BackupReport;
 import io.freshet.recovery.backup.BackupRestore;
+import io.freshet.server.admission.ClusterOrigin;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -94,6 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
         ServerConfig server = ServerConfig.load(config, Map.of());
         Restore.Options options = new Restore.Options(voters(), acceptLoss, assumeStopped, walStores.options());
         Restore.Result result;
+        ClusterOrigin.selectRoutes(server.storageUri());
         BackupReport backup = copyBackup(server);
         try (OpenStore store = OpenStore.open(server.storageUri())) {
             result = new Restore(server, store, options)

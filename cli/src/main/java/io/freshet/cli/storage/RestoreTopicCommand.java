@@ -78,7 +78,7 @@ final class RestoreTopicCommand implements Callable<Integer> {
     private TopicRestore.Report restore() {
         NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
-        try (OpenStore store = OpenStore.open(storeOption.uri().orElse(overview.storageUri()));
+        try (OpenStore store = OpenStore.open(storeOption.uriOr(overview.storageUri()));
                 OpenStore backup = OpenStore.open(from);
                 ScratchDirectory scratch = ScratchDirectory.create()) {
             TopicRestore.Options options = new TopicRestore.Options(

@@ -4,8 +4,7 @@ package io.freshet.cli.storage;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.proxy.ProxyFallback;
-import io.freshet.metadata.DirectoryOrigin;
+import io.freshet.server.admission.ClusterOrigin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -32,17 +31,27 @@ final class StoreOption {
 
     StoreOption() {}
 
-    /** The store that the options name; empty if they name none. */
+    /** The store that the options name; empty if they name none. Call it before opening any store, because it selects the routes. */
     Optional<String> uri() {
+        Optional<String> uri = named();
+        uri.ifPresent(ClusterOrigin::selectRoutes);
+        return uri;
+    }
+
+    /** The same, with the store of a running cluster as the default. */
+    String uriOr(String clusterUri) {
+        String uri = named().orElse(clusterUri);
+        ClusterOrigin.selectRoutes(uri);
+        return uri;
+    }
+
+    private Optional<String> named() {
         if (bucket != null) {
             return Optional.of(bucket);
         }
-        if (config == null) {
-            return Optional.empty();
-        }
-        ServerConfig server = ServerConfig.load(config, Map.of());
-        ProxyFallback.setAllowed(DirectoryOrigin.isEarlierRelease(server.metadataDirectory()));
-        return Optional.of(server.storageUri());
+        return config == null
+                ? Optional.empty()
+                : Optional.of(ServerConfig.load(config, Map.of()).storageUri());
     }
 
     /** The same for a command that cannot do without. */

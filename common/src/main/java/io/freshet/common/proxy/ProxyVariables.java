@@ -9,12 +9,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the proxy for all connections, from Java's properties and from environment variables in upper or lower case. */
 public final class ProxyVariables {
+    private static final String IPV4 = "(?:[0-9]{1,3}\\.){3}[0-9]{1,3}";
+    private static final Pattern RANGE = Pattern.compile("(" + IPV4 + ")/([12]?[0-9]|3[012])");
+
     private ProxyVariables() {}
 
     /** Returns null for a direct connection. */
@@ -30,6 +34,19 @@ public final class ProxyVariables {
             }
         }
         return null;
+    }
+
+    /** The end of the advice for a failed connection; empty without proxy settings. */
+    public static String advice() {
+        return isAnySet(System.getenv(), System.getProperties())
+                ? "; a proxy is configured, so fix it, or add the host to NO_PROXY to connect directly"
+                : "";
+    }
+
+    static boolean isAnySet(Map<String, String> environment, Properties properties) {
+        return !(value(environment, "HTTP_PROXY") + value(environment, "HTTPS_PROXY")).isEmpty()
+                || properties.containsKey("http.proxyHost")
+                || properties.containsKey("https.proxyHost");
     }
 
     /** The AWS SDK uses the settings for HTTP with both schemes, and its exclusions do not cover subdomains. */
@@ -104,6 +121,30 @@ public final class ProxyVariables {
                 .anyMatch(entry ->
                         ("." + host.toLowerCase(Locale.ROOT)).endsWith("." + entry.replaceFirst("^\\*?\\.", ""))
                                 || matches(host, entry));
+    }
+
+    /** The forms of {@code NO_PROXY} that earlier releases ignored: a host with a port, and a range such as 10.0.0.0/8. */
+    static boolean isAddressExcluded(String host, int port, Map<String, String> environment) {
+        String suffix = ":" + port;
+        return entries(value(environment, "NO_PROXY"))
+                .anyMatch(entry -> entry.endsWith(suffix)
+                        ? isExcluded(host, entry.substring(0, entry.length() - suffix.length()))
+                        : isInRange(host, entry));
+    }
+
+    /** A name is not resolved, because only the proxy may be able to. */
+    private static boolean isInRange(String host, String entry) {
+        Matcher range = RANGE.matcher(entry);
+        return range.matches()
+                && host.matches(IPV4)
+                && (bitsOf(host) ^ bitsOf(range.group(1))) >> (32 - Integer.parseInt(range.group(2))) == 0;
+    }
+
+    private static long bitsOf(String address) {
+        return Pattern.compile("\\.")
+                .splitAsStream(address)
+                .mapToLong(Long::parseLong)
+                .reduce(0, (bits, next) -> (bits << 8) | next);
     }
 
     private static Stream<String> entries(String exclusions) {

@@ -58,9 +58,13 @@ public record RouteChoice(
         boolean isSecure = scheme.equals("https");
         RouteProbe server = new RouteProbe(
                 host, port >= 0 ? port : isSecure ? 443 : 80, isSecure, isSecure || client == Client.GOOGLE_OR_AZURE);
-        HttpProxy configured = ProxyVariables.proxyFor(scheme, host, environment, properties);
+        HttpProxy byName = ProxyVariables.proxyFor(scheme, host, environment, properties);
+        HttpProxy configured = ProxyVariables.isAddressExcluded(host, server.port(), environment) ? null : byName;
         if (!ProxyFallback.isAllowed(properties)) {
             return new RouteChoice(server, configured, configured);
+        }
+        if (configured == null && byName != null) {
+            return new RouteChoice(server, null, byName);
         }
         return new RouteChoice(
                 server,
@@ -75,6 +79,10 @@ public record RouteChoice(
     /** A proxy cannot reach a service at such a host. */
     public static boolean isLoopback(String host) {
         return LOOPBACK.matcher(host).matches();
+    }
+
+    static void forgetRoutes() {
+        SELECTED.clear();
     }
 
     /** For a caller that cannot fail. */
@@ -110,11 +118,12 @@ public record RouteChoice(
             String failure = "Cannot connect to " + address + " " + describe(configured) + " (" + first.cause() + ")";
             Result second = probe.test(fallback);
             if (second.reach().compareTo(first.reach()) > 0) {
-                ProxyFallback.report(failure + ", so this node connects " + describe(fallback)
+                ProxyFallback.report(failure + ", so this process connects " + describe(fallback)
                         + ", as earlier releases did. "
                         + (configured == null
                                 ? "Remove the host from NO_PROXY and http.nonProxyHosts"
-                                : "Fix the proxy, or add the host to NO_PROXY"));
+                                : "Fix the proxy, or add the host to NO_PROXY")
+                        + ", and then restart it");
                 return fallback;
             }
             if (first.reach() == Reach.NONE) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.common.stream;
 
+import io.freshet.common.runtime.Randomness;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -12,6 +13,19 @@ import java.util.UUID;
  * @param wordMs when an operator assigned the store to the cluster with explicit confirmation, in ms since 1970; 0 if never
  */
 public record StoreMark(UUID storeId, long wordMs) {
+    private static final int RANDOM_UUID_VERSION = 4;
+
+    /** A random UUID of version 8, which distinguishes it from those of release 0.5.0 and earlier. */
+    public static UUID newStoreId(Randomness randomness) {
+        UUID random = randomness.nextUuid();
+        return new UUID((random.getMostSignificantBits() & ~0xF000L) | 0x8000L, random.getLeastSignificantBits());
+    }
+
+    /** Whether release 0.5.0 or earlier first used the store. */
+    public boolean isOfEarlierRelease() {
+        return storeId.version() == RANDOM_UUID_VERSION;
+    }
+
     /**
      * Whether a cluster that used the store {@code known} may continue with this one: it is the same, or an operator has since confirmed
      * it.

@@ -3,6 +3,7 @@ package io.freshet.objectstore.rest;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.proxy.ProxyVariables;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Threads;
 import io.freshet.objectstore.http.ConnectionErrors;
@@ -98,7 +99,7 @@ public final class RestClient implements AutoCloseable {
                                     ConnectionErrors.describe(cause),
                                     ConnectionErrors.isCertificateRejected(cause)
                                             ? ConnectionErrors.CERTIFICATE_ADVICE
-                                            : advice(call, ErrorKind.UNAVAILABLE),
+                                            : advice(call, ErrorKind.UNAVAILABLE) + ProxyVariables.advice(),
                                     cause);
                 });
     }

@@ -3,6 +3,7 @@ package io.freshet.objectstore.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.proxy.ProxyVariables;
 import io.freshet.objectstore.http.ConnectionErrors;
 import io.freshet.objectstore.http.HttpReply;
 import io.freshet.objectstore.http.ProxyPages;
@@ -264,7 +265,8 @@ public final class S3Errors {
             case MISSING -> "check that the bucket exists and reload the metadata that refers to the object";
             case INVALID -> CHECK_URI;
             case THROTTLED -> "the store is throttling requests: retry later";
-            case UNAVAILABLE -> "retry; if the error persists, check the endpoint and the network";
+            case UNAVAILABLE ->
+                "retry; if the error persists, check the endpoint and the network" + ProxyVariables.advice();
             case CORRUPT -> "the object ends before the requested range: check the metadata that refers to this range";
             default -> "report this as a bug";
         };

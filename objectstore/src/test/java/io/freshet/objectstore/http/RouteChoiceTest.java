@@ -73,6 +73,27 @@ class RouteChoiceTest {
                 .isEqualTo(isDirect);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.0/8, 10.200.3.4, true",
+        "10.0.0.0/9, 10.200.3.4, false",
+        "10.200.3.4/32, 10.200.3.4, true",
+        "10.0.0.0/33, 10.200.3.4, false",
+        "10.0.0.0/8, minio.test, false",
+        "minio.test:9000, minio.test, true",
+        ".test:9000, minio.test, true",
+        "minio.test:9001, minio.test, false"
+    })
+    void noProxyAcceptsPortsAndRanges(String entry, String host, boolean isDirect) {
+        Map<String, String> environment = Map.of("HTTPS_PROXY", "proxy.test:3128", "no_proxy", "other, " + entry);
+        RouteChoice choice = RouteChoice.of(Client.AWS, "https", host, 9000, environment, properties);
+        assertThat(choice.configured() == null).isEqualTo(isDirect);
+
+        properties.setProperty(ProxyFallback.PROPERTY, "true");
+        RouteChoice existing = RouteChoice.of(Client.AWS, "https", host, 9000, environment, properties);
+        assertThat(existing.fallback() != null).isEqualTo(isDirect);
+    }
+
     @Test
     void anExistingClusterPrefersAWorkingProxyAndKeepsIt() {
         RouteChoice choice = ofExistingCluster(Client.SERVICE, "http", server.port(), "HTTP_PROXY");

@@ -133,7 +133,12 @@ public final class BackupRestore {
             return Documents.agree(
                     target,
                     PLAN_KEY,
-                    new Plan(point, MetadataFormat.newClusterId(random), random.nextUuid(), atMs.orElse(-1), damaged),
+                    new Plan(
+                            point,
+                            MetadataFormat.newClusterId(random),
+                            StoreMark.newStoreId(random),
+                            atMs.orElse(-1),
+                            damaged),
                     Plan.class);
         });
         if (!plan.point().clusterId().equals(points.clusterId())

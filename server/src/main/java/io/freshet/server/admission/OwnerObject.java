@@ -95,7 +95,7 @@ public record OwnerObject(Optional<StoreOwner> stored, Optional<String> mirrored
         return stored.map(StoreOwner::lossAcceptedTo).orElse(0L);
     }
 
-    private static Optional<StoreOwner> ownerOf(ObjectStore store) {
+    static Optional<StoreOwner> ownerOf(ObjectStore store) {
         List<ObjectStat> found = Waiting.on(
                         "the listing of " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
                 .objects();

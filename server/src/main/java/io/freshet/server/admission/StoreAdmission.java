@@ -205,8 +205,13 @@ public final class StoreAdmission {
         return new StoreState(owner.clusterId(), owner.stored().map(StoreOwner::mark), missing, hasStrangers);
     }
 
+    /** A rebuilt cluster keeps the origin of its predecessor. */
     private StoreMark newMark() {
-        return new StoreMark(runtime.randomness().nextUuid(), 0);
+        boolean isEarlier = owner.stored()
+                .filter(stored -> stored.mark().isOfEarlierRelease())
+                .isPresent();
+        return new StoreMark(
+                isEarlier ? runtime.randomness().nextUuid() : StoreMark.newStoreId(runtime.randomness()), 0);
     }
 
     private void prove() {
