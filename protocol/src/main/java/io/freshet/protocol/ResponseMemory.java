@@ -100,9 +100,9 @@ public final class ResponseMemory {
             return excessBytes() > 0;
         }
 
-        /** Whether this response is charged while the others use twice the budget, which fetches alone do not reach. */
-        public synchronized boolean isOverdrawn() {
-            return owned > 0 && (usedBytes() - owned) / 2 > limits.totalBytes;
+        /** Whether all responses use twice the budget, which fetches alone do not reach. */
+        public boolean isOverdrawn() {
+            return usedBytes() / 2 > limits.totalBytes;
         }
 
         /** Whether {@link #keep} has discarded records. */

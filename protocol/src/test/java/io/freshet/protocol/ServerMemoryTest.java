@@ -67,7 +67,7 @@ class ServerMemoryTest extends ServerOnSockets {
     }
 
     @Test
-    void unreadListingsAreBounded() throws Exception {
+    void aListingWaitsWhileOthersAreUnread() throws Exception {
         var group = new ListGroupsResponseData.ListedGroup().setGroupId("g".repeat(1000));
         LinkedBlockingQueue<WeakReference<ListGroupsResponse>> sent = new LinkedBlockingQueue<>();
         start(config().withResponses(new ResponseMemory.Limits(1 << 20, 1 << 19)), request -> {
@@ -77,24 +77,28 @@ class ServerMemoryTest extends ServerOnSockets {
             sent.add(new WeakReference<>(response));
         });
         try (RawClient first = new RawClient(port);
-                RawClient second = new RawClient(port);
-                RawClient retry = new RawClient(port)) {
+                RawClient second = new RawClient(port)) {
             first.send(RawClient.frame(listGroups(), 1));
             WeakReference<ListGroupsResponse> unread = sent.take();
             second.send(RawClient.frame(listGroups(), 2));
+            WeakReference<ListGroupsResponse> discarded = sent.take();
+            try (RawClient leaving = new RawClient(port)) {
+                leaving.send(RawClient.frame(listGroups(), 3));
+                sent.take();
+            }
 
-            assertThat(second.isClosedByServer()).isTrue();
-            assertThat(errors("overloaded")).isEqualTo(1);
-            await("only the bytes are kept").until(() -> {
+            assertThat(meters.get("freshet.network.response.memory").gauge().value())
+                    .as("twice the size of one response")
+                    .isBetween(32e6, 33e6);
+            await("only the bytes of the first are kept").until(() -> {
                 System.gc();
-                return unread.refersTo(null);
+                return unread.refersTo(null) && discarded.refersTo(null);
             });
 
             assertThat(first.readCorrelationId()).isEqualTo(1);
+            assertThat(second.readCorrelationId()).isEqualTo(2);
             await().until(() ->
                     meters.get("freshet.network.response.memory").gauge().value() == 0);
-            retry.send(RawClient.frame(listGroups(), 3));
-            assertThat(retry.readCorrelationId()).isEqualTo(3);
         }
     }
 

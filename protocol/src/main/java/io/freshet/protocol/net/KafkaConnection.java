@@ -425,6 +425,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             drop(request, response);
             return;
         }
+        if (response != null && Listings.mustWait(request, response)) {
+            repeatWhenMemoryIsFree(request);
+            return;
+        }
         request.response = response;
         request.respondedNanos = parts.clock().nanoTime();
         try {
@@ -445,17 +449,23 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         if (Listings.includes(request.header().apiKey())) {
             request.forgetResponse();
-            if (request.responseMemory().isOverdrawn()) {
-                request.dropOutgoing();
-                reject(
-                        "overloaded",
-                        "there is no memory for a large " + request.header().apiKey()
-                                + " response while other responses are unread. The client can retry. If this persists, give the broker more memory");
-                return;
-            }
         }
         writeInOrder();
         readRequests();
+    }
+
+    /** Closing the connection instead would fail the client's other requests, and some clients do not retry. */
+    private void repeatWhenMemoryIsFree(PendingRequest request) {
+        executeLater(Listings.WAIT_MS, () -> {
+            if (closed) {
+                drop(request, null);
+            } else if (request.responseMemory().isOverdrawn()) {
+                repeatWhenMemoryIsFree(request);
+            } else {
+                request.reopen();
+                dispatch(request);
+            }
+        });
     }
 
     private void writeInOrder() {

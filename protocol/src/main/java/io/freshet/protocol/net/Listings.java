@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.protocol.net;
 
+import io.freshet.protocol.ResponseMemory;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.AbstractResponse;
 
-/** The APIs whose responses grow with the cluster instead of the request. They only read, so a client can safely retry them. */
+/** The APIs whose responses grow with the cluster instead of the request. They only read, so they can safely be repeated. */
 final class Listings {
+    /** How often a waiting request checks for memory. */
+    static final long WAIT_MS = 50;
+
     private static final Set<ApiKeys> APIS = EnumSet.of(
             ApiKeys.METADATA,
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
@@ -33,5 +39,13 @@ final class Listings {
 
     static boolean includes(ApiKeys api) {
         return APIS.contains(api);
+    }
+
+    /** Whether {@code response} is a large listing for which there is no memory now. */
+    static boolean mustWait(PendingRequest request, AbstractResponse response) {
+        short version = request.header().apiVersion();
+        return includes(request.header().apiKey())
+                && request.responseMemory().isOverdrawn()
+                && response.data().size(new ObjectSerializationCache(), version) > ResponseMemory.SMALL_BYTES;
     }
 }

@@ -117,6 +117,11 @@ final class PendingRequest implements KafkaRequest {
         return responded.get();
     }
 
+    /** Lets a handler respond again, after its response was discarded. */
+    void reopen() {
+        responded.set(false);
+    }
+
     /** Releases the frame's buffer if the handler discards this request without completing it. */
     void releaseWhenUnreachable(Cleaner cleaner) {
         // The action must not refer to this request, or to the frame's grant, which leads to the handler.
