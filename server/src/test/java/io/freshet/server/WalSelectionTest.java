@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.metadata.DefaultWal;
 import io.freshet.server.wal.LaneNames;
 import io.freshet.server.wal.WalSelection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,50 @@ class WalSelectionTest {
     void aClusterOfThePreviousReleaseKeepsItsWal(String setting, String lanes, @Nullable String cause) {
         assertSelected(
                 WalSelection.resolve(config(setting), Optional.of(new DefaultWal("express", true)), 3), lanes, cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            express | wal.lanes=block,s3 | express,s3 | block,s3
+            express | wal.lanes=block    | express,s3 | block
+            s3      | wal.lanes=block    | s3         | block
+            s3      | wal.path=/wal      | s3         | block,s3
+            """)
+    void bothChoicesOfTheAdviceWork(String recorded, String setting, String changed, String kept) {
+        Optional<DefaultWal> ofCluster = Optional.of(new DefaultWal(recorded, true));
+        String[] choices = advice(setting, ofCluster).split("To keep");
+
+        assertSelected(WalSelection.resolve(following(choices[0], setting), ofCluster, 3), changed, null);
+        assertSelected(WalSelection.resolve(following(choices[1], setting), ofCluster, 3), kept, null);
+    }
+
+    @Test
+    void theFailoverAdviceWorksWithConfiguredLanes() {
+        String[] choices = BrokerStatus.FAILOVER_ADVICE.split("or the S3 WAL");
+
+        assertThat(following(choices[0], "wal.lanes=block").wal().defaultLane()).isEqualTo("express");
+        assertThat(following(choices[1], "wal.lanes=block").wal().defaultLane()).isEqualTo("s3");
+    }
+
+    @Test
+    void theAdviceNeitherExposesRecordsNorAddsABlockWal() {
+        String exposed = "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT";
+        Optional<DefaultWal> ofCluster = Optional.of(new DefaultWal("express", true));
+
+        assertThat(advice(exposed + " wal.path=/wal", ofCluster)).startsWith("Secure the controller listener, then");
+        assertSelected(WalSelection.resolve(following(advice(exposed, ofCluster), exposed), ofCluster, 3), "s3", null);
+    }
+
+    private static String advice(String setting, Optional<DefaultWal> ofCluster) {
+        return WalSelection.resolve(config(setting), ofCluster, 3).notice().orElseThrow().advice();
+    }
+
+    private static ServerConfig following(String advice, String setting) {
+        return config(Pattern.compile("wal\\.lanes?=\\w+(,\\w+)*")
+                .matcher(advice)
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining(" ", setting + " ", "")));
     }
 
     private static void assertSelected(WalSelection selection, String lanes, @Nullable String cause) {

@@ -25,6 +25,8 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
     private static final Logger LOG = LoggerFactory.getLogger(WalSelection.class);
     private static final String SECURE_LISTENER = "Secure the controller listener";
 
+    private record Obstacle(String why, String remedy) {}
+
     /** @throws FreshetException INVALID if the configuration asks for a replicated WAL that the cluster cannot have */
     public static WalSelection resolve(ServerConfig config, Optional<DefaultWal> recorded, int voters) {
         // While a voter is replaced, the quorum has two.
@@ -52,11 +54,14 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
     private static WalSelection withDefault(ServerConfig config, DefaultWal recorded, boolean hasVoters) {
         String lane = recorded.lane();
         List<String> keys = WalKeys.overriding(recorded, config.values());
+        Optional<Obstacle> obstacle = lane.equals(WalKeys.EXPRESS) ? obstacle(config, hasVoters) : Optional.empty();
         if (!keys.isEmpty()
                 && recorded.yieldsToOtherKeys()
                 && config.wal().defaultLane().equals(WalKeys.BLOCK)) {
             String why = "it sets " + String.join(" and ", keys) + " in a cluster that release 0.5.0 created";
-            return fallback(config.withDefaultLane(WalKeys.BLOCK), lane, why, "Set wal.lane=" + lane);
+            String selection = settings(lane.equals(WalKeys.S3) ? List.of(lane) : List.of(lane, WalKeys.S3), lane);
+            String remedy = obstacle.map(found -> found.remedy + ", then set ").orElse("Set ") + selection;
+            return fallback(config.withDefaultLane(WalKeys.BLOCK), lane, why, remedy);
         }
         List<String> lanes = config.wal().lanes();
         if (!keys.isEmpty() && lanes.size() == 1) {
@@ -67,16 +72,26 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
             String other = lanes.contains(WalKeys.S3) ? WalKeys.S3 : WalKeys.EXPRESS;
             return fallback(config.withDefaultLane(other), lane, "its wal.lanes omits " + lane, "Add it to that list");
         }
-        if (lane.equals(WalKeys.EXPRESS) && config.wal().uris().express().isEmpty() && lanes.contains(WalKeys.S3)) {
-            Optional<String> why =
-                    hasVoters ? exposure(config) : Optional.of("the quorum had one voter when the broker started");
-            if (why.isPresent()) {
-                String remedy = hasVoters ? SECURE_LISTENER : "Add the other voters";
-                return fallback(config.withDefaultLane(WalKeys.S3), lane, why.get(), remedy);
-            }
+        if (obstacle.isPresent() && lanes.contains(WalKeys.S3)) {
+            return fallback(config.withDefaultLane(WalKeys.S3), lane, obstacle.get().why, obstacle.get().remedy);
         }
         ServerConfig resolved = config.withDefaultLane(lane);
         return new WalSelection(resolved, keys.isEmpty() ? ignoredKeys(resolved) : Optional.empty());
+    }
+
+    /** What keeps a broker from using the replicated WAL. */
+    private static Optional<Obstacle> obstacle(ServerConfig config, boolean hasVoters) {
+        if (!config.wal().uris().express().isEmpty()) {
+            return Optional.empty();
+        }
+        return hasVoters
+                ? exposure(config).map(why -> new Obstacle(why, SECURE_LISTENER))
+                : Optional.of(new Obstacle("the quorum had one voter when the broker started", "Add the other voters"));
+    }
+
+    /** Both keys, because {@code wal.lane} alone may contradict the broker's {@code wal.lanes}, or add a block WAL. */
+    private static String settings(List<String> lanes, String lane) {
+        return "wal.lanes=" + String.join(",", lanes) + " and wal.lane=" + lane;
     }
 
     private static WalSelection fallback(ServerConfig config, String recorded, String why, String remedy) {
@@ -84,7 +99,7 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         String what = "Broker " + config.nodeId() + " uses the " + name(config, lane) + " instead of the "
                 + name(config, recorded) + ", the cluster's default, because " + why;
         String advice =
-                remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set wal.lane=" + lane;
+                remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set " + settings(config.wal().lanes(), lane);
         return new WalSelection(config, Optional.of(new WalNotice(what, advice)));
     }
 
