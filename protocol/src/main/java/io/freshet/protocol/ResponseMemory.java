@@ -100,9 +100,10 @@ public final class ResponseMemory {
             return excessBytes() > 0;
         }
 
-        /** Whether all responses use twice the budget, which fetches alone do not reach. */
-        public boolean isOverdrawn() {
-            return usedBytes() / 2 > limits.totalBytes;
+        /** Whether a listing of this size may be sent now. Fetches alone never prevent that, and huge listings leave room for others. */
+        public boolean admitsListing(int sizeBytes) {
+            int budgets = sizeBytes <= MIN_SHARE_BYTES ? 3 : 2;
+            return sizeBytes <= SMALL_BYTES || usedBytes() / budgets <= limits.totalBytes;
         }
 
         /** Whether {@link #keep} has discarded records. */

@@ -70,9 +70,10 @@ class ServerMemoryTest extends ServerOnSockets {
     void aListingWaitsWhileOthersAreUnread() throws Exception {
         var group = new ListGroupsResponseData.ListedGroup().setGroupId("g".repeat(1000));
         LinkedBlockingQueue<WeakReference<ListGroupsResponse>> sent = new LinkedBlockingQueue<>();
-        start(config().withResponses(new ResponseMemory.Limits(1 << 20, 1 << 19)), request -> {
+        start(config().withResponses(new ResponseMemory.Limits(12 << 20, 1 << 19)), request -> {
+            int count = request.header().correlationId() == 4 ? 500 : 16_000;
             var response =
-                    new ListGroupsResponse(new ListGroupsResponseData().setGroups(Collections.nCopies(16_000, group)));
+                    new ListGroupsResponse(new ListGroupsResponseData().setGroups(Collections.nCopies(count, group)));
             request.respond(response);
             sent.add(new WeakReference<>(response));
         });
@@ -95,6 +96,10 @@ class ServerMemoryTest extends ServerOnSockets {
                 return unread.refersTo(null) && discarded.refersTo(null);
             });
 
+            try (RawClient modest = new RawClient(port)) {
+                modest.send(RawClient.frame(listGroups(), 4));
+                assertThat(modest.readCorrelationId()).isEqualTo(4);
+            }
             assertThat(first.readCorrelationId()).isEqualTo(1);
             assertThat(second.readCorrelationId()).isEqualTo(2);
             await().until(() ->

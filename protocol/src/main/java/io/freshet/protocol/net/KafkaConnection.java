@@ -425,9 +425,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             drop(request, response);
             return;
         }
-        if (response != null && Listings.mustWait(request, response)) {
-            repeatWhenMemoryIsFree(request);
-            return;
+        boolean isListing = Listings.includes(request.header().apiKey());
+        if (response != null && isListing && request.responseMemory().isScarce()) {
+            int sizeBytes = Listings.sizeBytes(request, response);
+            if (!request.responseMemory().admitsListing(sizeBytes)) {
+                repeatWhenMemoryIsFree(request, sizeBytes);
+                return;
+            }
         }
         request.response = response;
         request.respondedNanos = parts.clock().nanoTime();
@@ -447,7 +451,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } finally {
             request.releaseFrame();
         }
-        if (Listings.includes(request.header().apiKey())) {
+        if (isListing) {
             request.forgetResponse();
         }
         writeInOrder();
@@ -455,12 +459,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Closing the connection instead would fail the client's other requests, and some clients do not retry. */
-    private void repeatWhenMemoryIsFree(PendingRequest request) {
+    private void repeatWhenMemoryIsFree(PendingRequest request, int sizeBytes) {
         executeLater(Listings.WAIT_MS, () -> {
             if (closed) {
                 drop(request, null);
-            } else if (request.responseMemory().isOverdrawn()) {
-                repeatWhenMemoryIsFree(request);
+            } else if (!request.responseMemory().admitsListing(sizeBytes)) {
+                repeatWhenMemoryIsFree(request, sizeBytes);
             } else {
                 request.reopen();
                 dispatch(request);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.protocol.net;
 
-import io.freshet.protocol.ResponseMemory;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -41,11 +40,7 @@ final class Listings {
         return APIS.contains(api);
     }
 
-    /** Whether {@code response} is a large listing for which there is no memory now. */
-    static boolean mustWait(PendingRequest request, AbstractResponse response) {
-        short version = request.header().apiVersion();
-        return includes(request.header().apiKey())
-                && request.responseMemory().isOverdrawn()
-                && response.data().size(new ObjectSerializationCache(), version) > ResponseMemory.SMALL_BYTES;
+    static int sizeBytes(PendingRequest request, AbstractResponse response) {
+        return response.data().size(new ObjectSerializationCache(), request.header().apiVersion());
     }
 }
