@@ -109,7 +109,10 @@ class WalSelectionTest {
     }
 
     private static String advice(String setting, Optional<DefaultWal> ofCluster) {
-        return WalSelection.resolve(config(setting), ofCluster, 3).notice().orElseThrow().advice();
+        return WalSelection.resolve(config(setting), ofCluster, 3)
+                .notice()
+                .orElseThrow()
+                .advice();
     }
 
     private static ServerConfig following(String advice, String setting) {

@@ -41,6 +41,7 @@ final class Listings {
     }
 
     static int sizeBytes(PendingRequest request, AbstractResponse response) {
-        return response.data().size(new ObjectSerializationCache(), request.header().apiVersion());
+        return response.data()
+                .size(new ObjectSerializationCache(), request.header().apiVersion());
     }
 }

@@ -98,8 +98,8 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         String lane = config.wal().defaultLane();
         String what = "Broker " + config.nodeId() + " uses the " + name(config, lane) + " instead of the "
                 + name(config, recorded) + ", the cluster's default, because " + why;
-        String advice =
-                remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set " + settings(config.wal().lanes(), lane);
+        String advice = remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set "
+                + settings(config.wal().lanes(), lane);
         return new WalSelection(config, Optional.of(new WalNotice(what, advice)));
     }
 
