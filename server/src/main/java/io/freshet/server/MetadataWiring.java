@@ -234,9 +234,11 @@ public final class MetadataWiring {
         } else {
             FormerController.unregister(config.nodeId(), node);
         }
-        opened.add(
-                "metadata mirror",
-                () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
+        opened.add("metadata mirror", () -> {
+            if (!node.fault().isDone()) { // a node that has failed has reported why
+                Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror());
+            }
+        });
         return node;
     }
 
