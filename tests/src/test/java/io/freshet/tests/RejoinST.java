@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.kit.store.Fault;
 import io.freshet.tests.kit.store.Store;
@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow.Cluster
 @RunsAlone
 @LongRun
-@Expects({Expects.LOST_SESSION, Expects.LOST_STORE})
 class RejoinST {
     @TempDir
     Path directory;
@@ -41,6 +40,7 @@ class RejoinST {
             int controller = cluster.controller().orElseThrow();
             int victim = controller % 3 + 1;
             try (StaleLeaderProbe probe = new StaleLeaderProbe(cluster, victim, "orders")) {
+                FaultErrors.LOST_STORE.allow();
                 cluster.pause(victim);
                 awaitLog(cluster, controller, "Fencing broker " + victim);
                 probe.awaitFailover(controller);
@@ -62,6 +62,7 @@ class RejoinST {
             }
             cluster.awaitReady();
             writers.awaitProgress();
+            FaultErrors.end();
             writers.verify();
         }
     }

@@ -2,14 +2,12 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.server.BrokerServer;
 import io.freshet.server.wal.WalDevices;
+import io.freshet.tests.kit.Ports;
 import io.freshet.tests.kit.cluster.EmbeddedNodes;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -35,10 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedClusterIT {
     private static final List<Integer> VOTERS = List.of(1, 2, 3);
 
-    /** The sample's quorum has recorded these ports. */
-    private static final List<Integer> CONTROLLER_PORTS = List.of(39223, 55017, 50713);
-
     private static final int PARTITIONS = 6;
+
+    /** The voters get other addresses than those that the sample has recorded. */
+    private final int portBase = Ports.free();
 
     private final Map<Integer, BrokerServer> servers = new ConcurrentHashMap<>();
 
@@ -64,20 +62,26 @@ class ReleasedClusterIT {
     }
 
     private void start(int id, Path place) {
-        int port = CONTROLLER_PORTS.get(id - 1);
-        await("port " + port + " is free")
-                .atMost(ReleasedDataContract.TIMEOUT)
-                .ignoreExceptions()
-                .untilAsserted(() -> new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close());
+        String voters = VOTERS.stream()
+                .map(voter -> voter + "@127.0.0.1:" + (portBase + voter))
+                .collect(Collectors.joining(","));
         Map<String, String> settings = Map.of(
-                "node.id", Integer.toString(id),
-                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,
-                "log.dirs", place.resolve("disk" + id).toString(),
-                "http.listener", "",
-                "wal.capacity.bytes", Integer.toString(16 << 20),
-                "storage.upload.bytes", Integer.toString(4 << 20),
-                "cache.tail.bytes", Integer.toString(48 << 20),
-                "cache.block.bytes", Integer.toString(32 << 20));
+                "node.id",
+                Integer.toString(id),
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + (portBase + id),
+                "controller.quorum.voters",
+                voters,
+                "log.dirs",
+                place.resolve("disk" + id).toString(),
+                "http.listener",
+                "",
+                "storage.upload.bytes",
+                Integer.toString(4 << 20),
+                "cache.tail.bytes",
+                Integer.toString(48 << 20),
+                "cache.block.bytes",
+                Integer.toString(32 << 20));
         ServerConfig config = ServerConfig.load(place.resolve("node1.properties"), settings);
         servers.put(id, EmbeddedNodes.start(config, WalDevices.ofThisMachine()));
     }

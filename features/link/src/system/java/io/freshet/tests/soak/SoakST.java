@@ -8,6 +8,7 @@ import io.freshet.tests.ReleasedBuild;
 import io.freshet.tests.RunsAlone;
 import io.freshet.tests.Slow;
 import io.freshet.tests.kit.Expects;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.KafkaProcess;
 import io.freshet.tests.kit.store.Fault;
 import java.nio.file.Files;
@@ -32,11 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Link
 @RunsAlone
 @LongRun
-@Expects({
-    Expects.LOST_SESSION,
-    Expects.LOST_STORE,
-    "Exhausted max retries (for|to complete) (write state|read state summary) RPC"
-})
+@Expects("Exhausted max retries (for|to complete) (write state|read state summary) RPC")
 class SoakST {
     /** In a shorter run, retention and compaction do not reach a steady state. */
     private static final int MIN_MINUTES_FOR_LEVELS = 90;
@@ -60,6 +57,7 @@ class SoakST {
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void nothingIsLostAndNothingGrows() throws Exception {
         journal.note("seed " + seed + ", directory " + directory);
+        FaultErrors.LOST_STORE.allow(); // the journal limits them to the time of a disturbance
         ReleasedBuild release = ReleasedBuild.last();
         try (Stores stores = Stores.start(directory.resolve("s3"));
                 KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"), Map.of());
