@@ -296,6 +296,13 @@
       <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-jackson</artifactId><version>${parquet.jackson.version}</version></dependency>
       <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-column</artifactId><version>${parquet.version}</version></dependency>
       <dependency>
+        <groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><version>${parquet.version}</version>
+        <exclusions>
+          <exclusion><groupId>commons-pool</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>javax.annotation</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <!-- The version that Iceberg uses. -->
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
         <exclusions><exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion></exclusions>
