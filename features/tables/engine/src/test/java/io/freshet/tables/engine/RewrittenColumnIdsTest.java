@@ -101,9 +101,8 @@ class RewrittenColumnIdsTest {
     }
 
     private void rewrite() {
-        command()
-                .run(orders.topic.open(), RewriteFixture.NOTHING, () -> false, message -> {})
-                .orElseThrow();
+        assertThat(command().run(orders.topic.open(), RewriteFixture.NOTHING, () -> false, message -> {}))
+                .isPresent();
     }
 
     /** Publishes a record, and turns its last column, {@code price}, into JSON text as release 0.5.0 does. */

@@ -86,7 +86,7 @@ public final class ColumnIdRepair {
                 repairNames(replaced);
             }
         } catch (CommitFailedException | CommitStateUnknownException e) {
-            throw interrupted(e.getMessage());
+            throw interrupted(String.valueOf(e.getMessage()));
         }
         if (ColumnIdCheck.of(table).finding().isPresent()) {
             throw interrupted("the table was modified concurrently");
