@@ -299,7 +299,6 @@
         <groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><version>${parquet.version}</version>
         <exclusions>
           <exclusion><groupId>commons-pool</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>javax.annotation</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency>
