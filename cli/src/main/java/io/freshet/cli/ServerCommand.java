@@ -44,6 +44,6 @@ final class ServerCommand implements Callable<Integer> {
         }
         spec.commandLine().getOut().println("Ready: " + server.describe());
         spec.commandLine().getOut().flush();
-        return ServerRun.untilStopped(server, () -> NodeServer.start(config));
+        return ServerRun.untilStopped(server);
     }
 }

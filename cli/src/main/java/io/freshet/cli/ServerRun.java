@@ -39,14 +39,13 @@ final class ServerRun {
     /**
      * Blocks until SIGTERM, SIGINT or the failure of a part. The server is closed before the process ends.
      *
-     * @param again starts the server once more
      * @return exit code: 1 after a failure; the process ends with 0 after SIGTERM ({@link TermSignal}) and with 130 after SIGINT
      */
-    static int untilStopped(NodeServer server, Supplier<NodeServer> again) {
-        return new ServerRun(server).run(again);
+    static int untilStopped(NodeServer server) {
+        return new ServerRun(server).run();
     }
 
-    private int run(Supplier<NodeServer> again) {
+    private int run() {
         Runtime.getRuntime().addShutdownHook(Threads.newThread("shutdown", this::stop));
         while (true) {
             NodeServer server = running;
@@ -63,7 +62,7 @@ final class ServerRun {
                 return code;
             }
             LOG.info("Restarting to rejoin the cluster");
-            Optional<NodeServer> back = restart(again, requestedExit);
+            Optional<NodeServer> back = restart(server::rejoin, requestedExit);
             if (back.isEmpty()) {
                 return 0;
             }

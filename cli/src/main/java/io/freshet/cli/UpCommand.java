@@ -167,7 +167,7 @@ final class UpCommand implements Callable<Integer> {
         }
         String authentication = isSecure ? SecureDemo.in(data).clientFile().toString() : "";
         printWelcome(out, config, server, authentication);
-        return ServerRun.untilStopped(server, () -> BrokerServer.start(config));
+        return ServerRun.untilStopped(server);
     }
 
     /** The local cluster of the data directory. Creates and formats the nodes that do not exist yet. */

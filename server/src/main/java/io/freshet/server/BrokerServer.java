@@ -12,6 +12,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.http.Route;
 import io.freshet.server.lifecycle.ControlledShutdown;
 import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
 import io.freshet.server.wal.WalDevices;
@@ -35,6 +36,8 @@ public final class BrokerServer implements NodeServer {
     private static final Duration MIN_CLOSE_TIMEOUT = Duration.ofSeconds(50);
 
     private final ServerConfig config;
+    private final WalDevices walDevices;
+    private final Incarnations incarnations;
 
     private final OpenedParts opened = new OpenedParts();
     private final NodeRuntime runtime;
@@ -48,10 +51,13 @@ public final class BrokerServer implements NodeServer {
             ServerConfig config,
             WalDevices walDevices,
             boolean mayFormat,
+            Incarnations incarnations,
             Readiness readiness,
             EndOfService endOfService) {
 
         this.config = config;
+        this.walDevices = walDevices;
+        this.incarnations = incarnations;
         this.readiness = readiness;
         this.endOfService = endOfService;
         Clock clock = Clock.system();
@@ -68,7 +74,8 @@ public final class BrokerServer implements NodeServer {
                 meters,
                 opened.add("node security", NodeSecurity.of(config, clock, meters)));
         try {
-            this.wired = new BrokerWiring(config, runtime, walDevices, readiness, endOfService, opened).wire(mayFormat);
+            this.wired = new BrokerWiring(config, runtime, walDevices, readiness, endOfService, opened)
+                    .wire(mayFormat, incarnations);
         } catch (RuntimeException | Error e) {
             try {
                 endOfService.onFailedStart(e);
@@ -91,21 +98,27 @@ public final class BrokerServer implements NodeServer {
 
     /** The same, with another way to the block lane's device. */
     public static BrokerServer start(ServerConfig config, WalDevices walDevices) {
-        return joined(config, walDevices, false);
+        return joined(config, walDevices, false, new Incarnations());
     }
 
     /** The same; a directory that is not formatted and cannot be restored becomes that of a new cluster. */
     public static BrokerServer startOrFormat(ServerConfig config) {
-        return joined(config, WalDevices.ofThisMachine(), true);
+        return joined(config, WalDevices.ofThisMachine(), true, new Incarnations());
+    }
+
+    @Override
+    public BrokerServer rejoin() {
+        return joined(config, walDevices, false, incarnations);
     }
 
     /** A process that stands still while it starts may come too late for its own session; then it registers once more. */
-    private static BrokerServer joined(ServerConfig config, WalDevices walDevices, boolean mayFormat) {
+    private static BrokerServer joined(
+            ServerConfig config, WalDevices walDevices, boolean mayFormat, Incarnations incarnations) {
         while (true) {
             Readiness readiness = new Readiness(Clock.system());
             EndOfService endOfService = new EndOfService(reason -> readiness.phase("stopping: " + reason));
             try {
-                return new BrokerServer(config, walDevices, mayFormat, readiness, endOfService);
+                return new BrokerServer(config, walDevices, mayFormat, incarnations, readiness, endOfService);
             } catch (FreshetException e) {
                 if (!endOfService.mayRejoin()) {
                     throw withStoreUri(e, config);

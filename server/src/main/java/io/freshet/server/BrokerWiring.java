@@ -64,6 +64,7 @@ import io.freshet.server.inspect.StorageQueries;
 import io.freshet.server.inspect.StorageResponses;
 import io.freshet.server.lifecycle.BackgroundOpen;
 import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.LastUpload;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
@@ -164,7 +165,7 @@ final class BrokerWiring {
         this.networkWiring = new NetworkWiring(config, runtime);
     }
 
-    Wired wire(boolean mayFormat) {
+    Wired wire(boolean mayFormat, Incarnations incarnations) {
         MetadataNodes.loadAhead();
         MetadataBootstrap home = new MetadataBootstrap(config, runtime);
         home.requireUsable(mayFormat);
@@ -185,7 +186,7 @@ final class BrokerWiring {
         Supplier<List<String>> voterProblems =
                 config.quorum().isController() ? quorum.wiring.watchVoter(quorum.node, opened) : List::of;
         authenticate(security, quorum, http);
-        Registration registration = register(quorum, security, blockWal);
+        Registration registration = register(quorum, security, blockWal, incarnations);
         String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
         new LoginEndpoint(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
         new TokenEndpoint(http.gate()).addTo(http.routes());
@@ -324,7 +325,7 @@ final class BrokerWiring {
         quorum.node.addListener(http.gate());
     }
 
-    private Registration register(Quorum quorum, Security security, BlockWalStart blockWal) {
+    private Registration register(Quorum quorum, Security security, BlockWalStart blockWal, Incarnations incarnations) {
         readiness.phase("registering the broker");
         quotaCallback = opened.add("quota callback", new GuardPlugins(config, quorum.wiring.faults()))
                 .load(GuardPlugins.QUOTA, ClientQuotaCallback.class, plugin -> plugin::close);
@@ -334,8 +335,9 @@ final class BrokerWiring {
         WalWiring.requireVersion(config.wal(), quorum.node.image());
         ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
         WalLanes lanes = blockWal.claim(quorum.node, config.wal()).in(quorum.mark);
-        long brokerEpoch =
-                quorum.wiring.register(quorum.node, ports.byListener(), lanes).brokerEpoch();
+        long brokerEpoch = quorum.wiring
+                .register(quorum.node, ports.byListener(), lanes, incarnations)
+                .brokerEpoch();
         Membership membership = opened.add("membership", quorum.wiring.membership(quorum.node));
         endOfService.watchMembership(membership);
         membership.start(brokerEpoch);

@@ -52,6 +52,7 @@ import io.freshet.server.health.DiskSpace;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaAdmission;
 import io.freshet.server.health.SocketProbes;
+import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.Liveness;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
@@ -385,7 +386,16 @@ public final class MetadataWiring {
     }
 
     /** Registers this process as the broker and waits until its image contains the registration. */
-    RegisteredBroker register(QuorumNode node, Map<String, Integer> boundPorts, WalLanes lanes) {
+    RegisteredBroker register(
+            QuorumNode node, Map<String, Integer> boundPorts, WalLanes lanes, Incarnations incarnations) {
+        if (incarnations.isRejoining()) {
+            Waiting.onTries(
+                    "the check of the broker's ID",
+                    REGISTRATION_TRIES,
+                    READY_TIMEOUT,
+                    () -> node.controller().barrier());
+            incarnations.requireOwn(node.image().cluster().broker(config.nodeId()));
+        }
         List<Endpoint> endpoints = config.advertisedListeners(boundPorts).stream()
                 .map(endpoint -> new Endpoint(
                         endpoint.listener(), endpoint.securityProtocol().name, endpoint.host(), endpoint.port()))
@@ -396,11 +406,13 @@ public final class MetadataWiring {
                 endpoints,
                 config.kafka().rack().orElse(null),
                 lanes);
+        incarnations.onRequest(spec.incarnationId());
         RegisteredBroker registered = Waiting.onTries(
                 "the broker registration",
                 REGISTRATION_TRIES,
                 READY_TIMEOUT,
                 () -> node.controller().registerBroker(spec));
+        incarnations.onRegistered();
         Waiting.whileProgressing(
                 "the catch-up of the broker's metadata",
                 READY_TIMEOUT,

@@ -37,6 +37,15 @@ public interface NodeServer extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Starts the node again after {@link #close}, if it {@link #mayRejoin}. It may be called repeatedly.
+     *
+     * @throws FreshetException as {@link #start}, and FENCED if another process has registered with the node's ID meanwhile
+     */
+    default NodeServer rejoin() {
+        throw new IllegalStateException("Only a broker rejoins");
+    }
+
     /** How long a process that is asked to stop waits for {@link #close}. Exiting earlier loses nothing, like a crash. */
     default Duration closeTimeout() {
         return CLOSE_TIMEOUT;

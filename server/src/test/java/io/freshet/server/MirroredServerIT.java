@@ -89,6 +89,22 @@ class MirroredServerIT {
         }
     }
 
+    /** A rejoin can be retried for a long time, in which another process may take the ID. */
+    @Test
+    void aRejoinReplacesOnlyTheRegistrationsOfItsOwnProcess() {
+        BrokerServer first = BrokerServer.startOrFormat(config("data", "async"));
+        first.close();
+        first.rejoin().close();
+        BrokerServer other = BrokerServer.start(config("data", "async"));
+        other.close();
+
+        assertThatThrownBy(() -> first.rejoin().close())
+                .isInstanceOfSatisfying(
+                        FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.FENCED))
+                .hasMessageContaining("another process has registered with the same ID");
+        other.rejoin().close();
+    }
+
     private static void requireOrders(BrokerServer server, String clusterId) throws Exception {
         try (Admin admin = admin(server)) {
             assertThat(admin.describeCluster().clusterId().get(30, TimeUnit.SECONDS))
