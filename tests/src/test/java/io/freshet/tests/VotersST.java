@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three voters and a broker without a vote, under load: one voter is killed, then a second one, then the last; all are started again.
@@ -30,10 +31,12 @@ class VotersST {
     @TempDir
     Path directory;
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"express", "s3"})
     @Expects("cannot connect to broker [123] ") // Without a quorum, killed brokers are not fenced.
-    void votersAreKilledOneByOneAndComeBack() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 4, Map.of("broker.lease.extension.max.ms", "0"))) {
+    void votersAreKilledOneByOneAndComeBack(String lane) throws Exception {
+        Map<String, String> settings = Map.of("wal.lane", lane, "broker.lease.extension.max.ms", "0");
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 4, settings)) {
             List<TopicPartition> partitions = cluster.createTopic("voted", PARTITIONS);
             List<Integer> all =
                     partitions.stream().map(TopicPartition::partition).toList();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three voters stop, while the third and a broker without a vote continue to serve real clients. */
+/** Two of three voters stop, while the third and a broker without a vote continue to serve real clients on the S3 WAL. */
 @Slow.Cluster
 @LongRun
 @RunsAlone
@@ -51,6 +51,7 @@ class WithoutQuorumIT {
     @Test
     void producersGroupsAndTransactionsContinue() throws Exception {
         Map<String, String> settings = Map.of(
+                "wal.lane", "s3",
                 "http.listener", "127.0.0.1:0",
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "3",
