@@ -186,12 +186,17 @@ class ClusterHealthIT {
     @Test
     @LongRun
     @Expects("the final write of the metadata mirror timed out")
-    void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
+    void nothingMovesWhenNoBrokerReachesTheStoreOfItsS3WalAndAShutdownEndsInTime() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
                 Store proxy = s3.newEndpoint()) {
             String proxied = useThrough(s3, proxy);
-            Map<String, String> settings =
-                    settings(Map.of("storage.isolation.timeout.ms", "1000", "controlled.shutdown.timeout.ms", "1000"));
+            Map<String, String> settings = settings(Map.of(
+                    "wal.lane",
+                    "s3",
+                    "storage.isolation.timeout.ms",
+                    "1000",
+                    "controlled.shutdown.timeout.ms",
+                    "1000"));
             try (EmbeddedCluster cluster = new EmbeddedCluster(
                             directory.resolve("cluster"),
                             3,
