@@ -48,7 +48,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The drill "all voters lost": a secured cluster on an S3 server is killed under load, and restored from the bucket alone. */
+/** The drill "all voters lost": a secured cluster on the S3 WAL is killed under load, and restored from the bucket alone. */
 @Slow.Cluster
 @Slow.Storage
 @LongRun
@@ -129,6 +129,8 @@ class AllVotersLostST {
         String node = PLAIN + " username=\"node\" password=\"node-secret\" user_node=\"node-secret\";";
         Map<String, String> values = new HashMap<>();
         values.put("storage.uri", s3.uri());
+        values.put("wal.lanes", "s3");
+        values.put("wal.lane", "s3");
         values.put("storage.upload.interval.ms", "1500"); // uploads and WAL trims are in flight at any time
         values.put("table.writer.process", "false"); // saves the start of another JVM
         values.put("broker.session.timeout.ms", "10000");
