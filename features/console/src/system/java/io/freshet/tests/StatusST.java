@@ -36,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Tools
 @Timeout(600)
 class StatusST {
+    /** The check that the other brokers report while a voter of their replicated WAL is down. */
+    private static final String NO_SPARE_REPLICA = "broker";
+
     private static final String[] BLOCK_WAL = {
         "wal.lanes=block", "wal.lane=block", "wal.takeover.path=", "wal.capacity.bytes=25165824"
     };
@@ -178,7 +181,7 @@ class StatusST {
             whilePaused(3, () -> {
                 server.appears("partitions_offline");
                 s3.heal();
-                server.hasOnly("broker_down", "voter");
+                server.hasOnly("broker_down", "voter", NO_SPARE_REPLICA);
             });
             server.clears();
             FaultErrors.end();
@@ -233,7 +236,7 @@ class StatusST {
             change(server, "drain-broker", "{'broker': 3, 'isDrained': true}");
             whilePaused(3, () -> {
                 server.awaitText("/api/brokers/3", "\"state\":\"down\"");
-                server.hasOnly("voter");
+                server.hasOnly("voter", NO_SPARE_REPLICA);
             });
         }
     }
