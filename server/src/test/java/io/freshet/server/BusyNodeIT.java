@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.freshet.broker.membership.Membership;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.WalLanes;
+import io.freshet.server.lifecycle.Incarnations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +44,7 @@ class BusyNodeIT {
                     Membership membership = broker.wiring.membership(broker.node)) {
                 Controllers.get(broker.node.ready());
                 membership.start(broker.wiring
-                        .register(broker.node, Map.of("PLAINTEXT", 9092), WalLanes.NONE)
+                        .register(broker.node, Map.of("PLAINTEXT", 9092), WalLanes.NONE, new Incarnations())
                         .brokerEpoch());
                 Controllers.get(membership.ready());
 
