@@ -90,6 +90,12 @@ public final class FreshetVersion {
     /** Load reports list the topics that are written without idempotence. */
     public static final short IDEMPOTENCE_REPORTS = PAGED_INDEXES;
 
+    /** Stored records and commands with tagged fields. */
+    public static final short TAGGED_FIELDS = 7;
+
+    /** WAL replicas on brokers that are not voters, replicas that announce their shutdown, and third copies on demand. */
+    public static final short BROKER_REPLICAS = TAGGED_FIELDS;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, PAGED_INDEXES);
 

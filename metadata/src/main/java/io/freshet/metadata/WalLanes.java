@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param settledOffset a metadata offset as of which the block WAL holds only uploaded records of topics that use another lane;
  *     {@link #NOT_SETTLED} if the broker has reported none. Set only from {@link FreshetVersion#SCALE} on
  * @param lateSinceMs the time from which records may not be uploaded, while uploads are overdue; otherwise {@link #NOT_LATE}
+ * @param hasReplica whether the broker offers a persistent disk to the replicated WAL
  */
 public record WalLanes(
         List<String> names,
         @Nullable BlockWalMark block,
         @Nullable StoreMark store,
         long settledOffset,
-        long lateSinceMs) {
+        long lateSinceMs,
+        boolean hasReplica) {
+
     public static final long NOT_LATE = -1;
     public static final long NOT_SETTLED = -1;
 
@@ -36,7 +39,7 @@ public record WalLanes(
     public static final String S3 = "s3";
     public static final String EXPRESS = "express";
 
-    public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED, NOT_LATE);
+    public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED, NOT_LATE, false);
 
     private static final String BLOCK_MARK = BLOCK + "@";
     private static final String STORE_MARK = "store@";
@@ -48,28 +51,32 @@ public record WalLanes(
     }
 
     public static WalLanes of(List<String> names) {
-        return new WalLanes(names, null, null, NOT_SETTLED, NOT_LATE);
+        return new WalLanes(names, null, null, NOT_SETTLED, NOT_LATE, false);
     }
 
     /** The same broker with other lanes. */
     public WalLanes named(List<String> newNames) {
-        return new WalLanes(newNames, block, store, settledOffset, lateSinceMs);
+        return new WalLanes(newNames, block, store, settledOffset, lateSinceMs, hasReplica);
     }
 
     public WalLanes with(@Nullable BlockWalMark newBlock) {
-        return new WalLanes(names, newBlock, store, settledOffset, lateSinceMs);
+        return new WalLanes(names, newBlock, store, settledOffset, lateSinceMs, hasReplica);
     }
 
     public WalLanes in(@Nullable StoreMark newStore) {
-        return new WalLanes(names, block, newStore, settledOffset, lateSinceMs);
+        return new WalLanes(names, block, newStore, settledOffset, lateSinceMs, hasReplica);
     }
 
     public WalLanes settledAt(long offset) {
-        return new WalLanes(names, block, store, offset, lateSinceMs);
+        return new WalLanes(names, block, store, offset, lateSinceMs, hasReplica);
     }
 
     public WalLanes lateSince(long timeMs) {
-        return new WalLanes(names, block, store, settledOffset, timeMs);
+        return new WalLanes(names, block, store, settledOffset, timeMs, hasReplica);
+    }
+
+    public WalLanes withReplica(boolean offered) {
+        return new WalLanes(names, block, store, settledOffset, lateSinceMs, offered);
     }
 
     public boolean isLate() {
@@ -130,6 +137,6 @@ public record WalLanes(
                 names.add(entry);
             }
         }
-        return new WalLanes(names, block, store, settledOffset, lateSinceMs);
+        return new WalLanes(names, block, store, settledOffset, lateSinceMs, false);
     }
 }

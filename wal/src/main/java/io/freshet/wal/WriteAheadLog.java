@@ -57,6 +57,9 @@ public interface WriteAheadLog extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** A broker in {@code rack} reads this log's slots, so the next ones need a copy there. Lasts for 30 seconds. Never blocks. */
+    default void expectReaders(String rack) {}
+
     /** Room for records, in bytes. */
     long capacityBytes();
 

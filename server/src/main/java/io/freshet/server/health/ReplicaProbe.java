@@ -24,7 +24,7 @@ record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
     /** Completes with what is unavailable, if too few replicas respond in time. Never fails. */
     CompletableFuture<Optional<String>> run() {
         Map<Integer, CompletableFuture<Optional<String>>> errors = new TreeMap<>();
-        replicas.voters().forEach(id -> errors.put(id, errorOf(id)));
+        replicas.nodes().nodes().forEach(node -> errors.put(node.id(), errorOf(node.id())));
         return WriteProbe.atLeast(
                         WalPlacement.EXPRESS_QUORUM,
                         errors.values().stream()

@@ -41,7 +41,11 @@ final class ReplicaProtocol {
             return call(
                     writes,
                     List.of(request(STATUS).written()),
-                    in -> new Status(in.readString(), in.readString(), in.readBoolean()));
+                    in -> new Status(
+                            in.readString(),
+                            in.readString(),
+                            in.readBoolean(),
+                            in.remaining() > 0 && in.readBoolean()));
         }
 
         @Override
@@ -115,7 +119,8 @@ final class ReplicaProtocol {
                     replica.status()
                             .thenApply(status -> out.writeString(status.mark())
                                     .writeString(status.rack())
-                                    .writeBoolean(status.isSaturated()));
+                                    .writeBoolean(status.isSaturated())
+                                    .writeBoolean(status.isLeaving()));
                 case PUT ->
                     replica.put(key(in), in.readLong(), List.of(in.readRaw(in.remaining())))
                             .thenApply(done -> out);

@@ -10,11 +10,11 @@ import io.freshet.rpc.ConnectionSettings;
 import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.rpc.SendLoop;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -55,13 +55,18 @@ public final class VoterReplicas implements Replicas, AutoCloseable {
     }
 
     @Override
-    public Set<Integer> voters() {
-        return node.voterIds();
+    public ReplicaNodes nodes() {
+        return new ReplicaNodes(
+                node.voterIds().stream()
+                        .sorted()
+                        .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
+                        .toList(),
+                Map.of());
     }
 
     @Override
     public Replica of(int voterId) {
-        Node address = node.voter(voterId).orElseThrow(() -> Replicas.notAVoter(voterId));
+        Node address = node.voter(voterId).orElseThrow(() -> Replicas.notAMember(voterId));
         if (voterId == nodeId && own.isPresent()) {
             return own.get();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.server.lifecycle.SteppedTime;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaProbeTest implements Replicas {
     private static final Voter WORKING =
-            new Voter(CompletableFuture.completedFuture(new Replica.Status("mark", "", false)));
-    private static final Voter FAILING = new Voter(CompletableFuture.failedFuture(Replicas.notAVoter(0)));
+            new Voter(CompletableFuture.completedFuture(new Replica.Status("mark", "", false, false)));
+    private static final Voter FAILING = new Voter(CompletableFuture.failedFuture(Replicas.notAMember(0)));
     private static final Voter SILENT = new Voter(new CompletableFuture<>());
 
     private final SteppedTime time = new SteppedTime();
@@ -50,8 +51,13 @@ class ReplicaProbeTest implements Replicas {
     }
 
     @Override
-    public Set<Integer> voters() {
-        return voters.keySet();
+    public ReplicaNodes nodes() {
+        return new ReplicaNodes(
+                voters.keySet().stream()
+                        .sorted()
+                        .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
+                        .toList(),
+                Map.of());
     }
 
     @Override

@@ -7,15 +7,14 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -100,15 +99,20 @@ final class SimVoters {
     Replicas connect(SimProcess from) {
         return new Replicas() {
             @Override
-            public Set<Integer> voters() {
-                return new TreeSet<>(voters.keySet());
+            public ReplicaNodes nodes() {
+                return new ReplicaNodes(
+                        voters.keySet().stream()
+                                .sorted()
+                                .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
+                                .toList(),
+                        Map.of());
             }
 
             @Override
             public Replica of(int nodeId) {
                 SimVoter voter = voters.get(nodeId);
                 if (voter == null) {
-                    throw Replicas.notAVoter(nodeId);
+                    throw Replicas.notAMember(nodeId);
                 }
                 return new Connection(from, voter);
             }

@@ -42,6 +42,7 @@ public final class LocalReplica implements Replica {
     private volatile @Nullable Incarnation incarnation;
     private volatile @Nullable FreshetException failure;
     private volatile long diskBytes;
+    private volatile boolean isLeaving;
 
     /**
      * @param executor may block, and must not reject tasks
@@ -88,7 +89,7 @@ public final class LocalReplica implements Replica {
                 failure = null;
                 LOG.info("The WAL replica {} accepts writes again", parts.disk);
             }
-            return new Status(open().mark(), parts.rack, load.isSaturated(parts.clock.nanoTime()));
+            return new Status(open().mark(), parts.rack, load.isSaturated(parts.clock.nanoTime()), isLeaving);
         });
     }
 
@@ -202,6 +203,11 @@ public final class LocalReplica implements Replica {
         }
         failure = cause;
         return cause;
+    }
+
+    /** Asks the owners to use other replicas. Puts still succeed. */
+    public void leave() {
+        isLeaving = true;
     }
 
     /** The current mark; empty until the replica is open. */

@@ -36,8 +36,9 @@ public interface Replica {
     /**
      * @param rack empty if the voter has none
      * @param isSaturated whether the disk has recently limited the throughput
+     * @param isLeaving whether the node is shutting down, and waits for the owners to stop using its replica
      */
-    record Status(String mark, String rack, boolean isSaturated) {}
+    record Status(String mark, String rack, boolean isSaturated, boolean isLeaving) {}
 
     /** @param sizes the size of each slot */
     record Contents(Standing standing, Map<Long, Long> sizes) {}

@@ -5,7 +5,6 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.WalStore;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -14,19 +13,24 @@ public interface Replicas {
     /** For a process that is not connected to a quorum. */
     Replicas NONE = new Replicas() {
         @Override
-        public Set<Integer> voters() {
-            return Set.of();
+        public ReplicaNodes nodes() {
+            return ReplicaNodes.NONE;
         }
 
         @Override
         public Replica of(int nodeId) {
-            throw notAVoter(nodeId);
+            throw notAMember(nodeId);
         }
     };
 
-    Set<Integer> voters();
+    ReplicaNodes nodes();
 
-    /** @throws FreshetException MISSING if the node is not a voter */
+    /** Whether every slot goes to three replicas, even if their racks differ. */
+    default boolean sendsThreeCopies() {
+        return true;
+    }
+
+    /** @throws FreshetException MISSING if the node is neither a voter nor a registered broker */
     Replica of(int nodeId);
 
     /** Sends a request to the replica of a node, and turns an exception into a failed future. */
@@ -39,7 +43,8 @@ public interface Replicas {
         return new ReplicaSlots(this, store.nodeId(), new Replica.Key(brokerId, walEpoch, store.mark()));
     }
 
-    static FreshetException notAVoter(int nodeId) {
-        return new FreshetException(ErrorKind.MISSING, "Node " + nodeId + " is not a voter");
+    static FreshetException notAMember(int nodeId) {
+        return new FreshetException(
+                ErrorKind.MISSING, "Node " + nodeId + " is neither a voter nor a registered broker");
     }
 }

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -37,7 +36,8 @@ final class ReplicaChoice {
     ReplicaChoice(int brokerId, Replicas replicas, LaneRetries retries) {
         this.replicas = replicas;
         this.retries = retries;
-        this.voters = new ArrayList<>(new TreeSet<>(replicas.voters()));
+        this.voters = new ArrayList<>(
+                replicas.nodes().nodes().stream().map(node -> node.id()).toList());
         Collections.rotate(voters, voters.contains(brokerId) ? -voters.indexOf(brokerId) : -brokerId);
     }
 

@@ -149,7 +149,7 @@ final class StoreWatch {
     private boolean mayMoveReplica() {
         return placement.isReplicated()
                 && !isStopped()
-                && stores.replicas().voters().size() > watched.size()
+                && stores.replicas().nodes().nodes().size() > watched.size()
                 && watched.stream().allMatch(store -> store.target.isAdmitted() && problem(store) == null);
     }
 

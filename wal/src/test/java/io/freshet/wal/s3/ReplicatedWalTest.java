@@ -30,7 +30,7 @@ class ReplicatedWalTest {
 
     @AfterEach
     void close() {
-        voters.voters().forEach(voters::remove);
+        voters.nodes().nodes().forEach(node -> voters.remove(node.id()));
     }
 
     /** One character for each voter: its rack, or '-' for none. */

@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaDirectory;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -56,13 +57,18 @@ final class SimReplicas implements Replicas {
     }
 
     @Override
-    public Set<Integer> voters() {
-        return Set.copyOf(replicas.keySet());
+    public ReplicaNodes nodes() {
+        return new ReplicaNodes(
+                replicas.keySet().stream()
+                        .sorted()
+                        .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
+                        .toList(),
+                Map.of());
     }
 
     @Override
     public Replica of(int nodeId) {
-        Replica replica = Optional.ofNullable(replicas.get(nodeId)).orElseThrow(() -> Replicas.notAVoter(nodeId));
+        Replica replica = Optional.ofNullable(replicas.get(nodeId)).orElseThrow(() -> Replicas.notAMember(nodeId));
         if (down.contains(nodeId)) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "no connection");
         }
