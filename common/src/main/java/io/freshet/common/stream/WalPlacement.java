@@ -34,6 +34,19 @@ public record WalPlacement(int version, List<WalStore> stores) {
         return !isMain() && stores.get(0).isReplica();
     }
 
+    /** The name by which users know such a WAL: {@code S3}, {@code express} or {@code replicated}. */
+    public String kind() {
+        if (isReplicated()) {
+            return "replicated";
+        }
+        return stores.size() == EXPRESS_STORES ? "express" : "S3";
+    }
+
+    /** For messages, such as {@code replicated WAL of broker 1 epoch 17}. */
+    public String describe(int brokerId, long walEpoch) {
+        return kind() + " WAL of broker " + brokerId + " epoch " + WalEpochs.registration(walEpoch);
+    }
+
     /** Whether enough of its own stores are marked for the WAL to acknowledge a slot. */
     public boolean isWritable() {
         return stores.stream().filter(WalStore::isMarked).count() >= Math.min(stores.size(), EXPRESS_QUORUM);

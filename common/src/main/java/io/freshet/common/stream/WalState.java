@@ -28,6 +28,11 @@ public record WalState(int brokerId, long brokerEpoch, long startSlot, long seal
         return WalEpochs.registration(brokerEpoch);
     }
 
+    /** For messages, such as {@code replicated WAL of broker 1 epoch 17}. */
+    public String describe() {
+        return placement.describe(brokerId, brokerEpoch);
+    }
+
     public boolean isSealed() {
         return sealedEndSlot != NOT_SEALED;
     }
