@@ -97,7 +97,7 @@ public final class FreshetVersion {
     public static final short BROKER_REPLICAS = TAGGED_FIELDS;
 
     /** What this version knows. */
-    public static final Range SUPPORTED = new Range(SINGLE, PAGED_INDEXES);
+    public static final Range SUPPORTED = new Range(SINGLE, TAGGED_FIELDS);
 
     /** Levels from {@code oldest} to {@code newest}, both included. */
     public record Range(short oldest, short newest) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In the log and on the wire it is one list of strings: the names, then {@code block@} with the mark of the block WAL and {@code store@}
  * with that of the store, {@code settled@} and {@code late@}. Versions that only support names preserve and ignore these entries,
- * because they only look up lanes by name or read the first entry.
+ * because they only look up lanes by name or read the first entry. Newer fields are {@linkplain #tags tagged}.
  *
  * @param names the lanes that may hold records. The first one may hold those of topics that specify no lane, or one that is not among them
  * @param block the block WAL that the broker used last; null if it never had one, or an older version registered it
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param settledOffset a metadata offset as of which the block WAL holds only uploaded records of topics that use another lane;
  *     {@link #NOT_SETTLED} if the broker has reported none. Set only from {@link FreshetVersion#SCALE} on
  * @param lateSinceMs the time from which records may not be uploaded, while uploads are overdue; otherwise {@link #NOT_LATE}
- * @param hasReplica whether the broker offers a persistent disk to the replicated WAL
+ * @param hasReplica whether the broker offers a persistent disk to the replicated WAL. Recorded only from
+ *     {@link FreshetVersion#BROKER_REPLICAS} on
  */
 public record WalLanes(
         List<String> names,
@@ -45,6 +46,8 @@ public record WalLanes(
     private static final String STORE_MARK = "store@";
     private static final String SETTLED = "settled@";
     private static final String LATE = "late@";
+
+    private static final int REPLICA_TAG = 0;
 
     public WalLanes {
         names = List.copyOf(names);
@@ -114,6 +117,21 @@ public record WalLanes(
             entries.add(LATE + lateSinceMs);
         }
         return entries;
+    }
+
+    /** The fields that are not among the {@link #entries}. */
+    public TaggedFields tags() {
+        return TaggedFields.NONE.withFlag(REPLICA_TAG, hasReplica);
+    }
+
+    /** Adds the fields that {@link #tags} returned. */
+    public WalLanes withTags(TaggedFields tags) {
+        return withReplica(tags.has(REPLICA_TAG));
+    }
+
+    /** Omits the tagged fields that a cluster at {@code level} does not record. */
+    public WalLanes recordedAt(short level) {
+        return withReplica(hasReplica && level >= FreshetVersion.BROKER_REPLICAS);
     }
 
     /** What {@link #entries} made; an older version's list has names only. */

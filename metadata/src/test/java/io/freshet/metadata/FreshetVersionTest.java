@@ -29,11 +29,14 @@ import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that older nodes cannot read are written only after all nodes are upgraded and the operator has raised the feature level. */
 class FreshetVersionTest {
     private static final Range OLD = new Range(FreshetVersion.SINGLE, FreshetVersion.SINGLE);
     private static final Range NEW = FreshetVersion.SUPPORTED;
+    private static final WalLanes OFFER = WalLanes.of(List.of(WalLanes.EXPRESS)).withReplica(true);
 
     @TempDir
     Path directory;
@@ -97,6 +100,47 @@ class FreshetVersionTest {
     }
 
     @Test
+    void offerOfAReplicaIsRecordedFromItsLevelOnAndCannotBeDowngraded() {
+        Range previous = new Range(FreshetVersion.SINGLE, FreshetVersion.PAGED_INDEXES);
+        TestNode.format(directory);
+        start(previous).close();
+        try (TestNode node = start(NEW)) {
+            long brokerEpoch = registerWithReplica(node);
+            assertThat(lanes(node)).isEqualTo(OFFER.withReplica(false));
+            TestNode.get(node.controller.noteLanes(TestNode.NODE_ID, brokerEpoch, OFFER.lateSince(1)));
+            assertThat(lanes(node)).isEqualTo(OFFER.lateSince(1).withReplica(false));
+
+            assertThat(update(node, FreshetVersion.FEATURE_NAME, FreshetVersion.BROKER_REPLICAS)
+                            .error())
+                    .isEqualTo(Errors.NONE);
+            TestNode.get(node.controller.noteLanes(TestNode.NODE_ID, brokerEpoch, OFFER));
+            assertThat(lanes(node)).isEqualTo(OFFER);
+            assertThat(update(node, FreshetVersion.FEATURE_NAME, previous.newest())
+                            .message())
+                    .contains("Cannot downgrade freshet.version from 7 to 6", "older versions cannot read");
+        }
+        assertThatThrownBy(() -> start(previous)).hasMessageContaining("upgrade this node");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void offerOfAReplicaSurvivesADrainAndARebuildOfTheTables(boolean hasSnapshot) {
+        TestNode.format(directory);
+        try (TestNode node = start(NEW)) {
+            registerWithReplica(node);
+            TestNode.get(node.controller.drainBroker(TestNode.NODE_ID, true));
+            assertThat(lanes(node)).isEqualTo(OFFER);
+            if (hasSnapshot) {
+                assertThat(TestNode.get(node.node.snapshotNow())).isTrue();
+            }
+        }
+        TestNode.delete(directory.resolve("manifests"));
+        try (TestNode node = start(NEW)) {
+            assertThat(lanes(node)).isEqualTo(OFFER);
+        }
+    }
+
+    @Test
     void quorumOfMixedVersionsWorksAndRisesWhenAllAreNew() {
         Set<Long> ids = new HashSet<>();
         try (TestQuorum quorum = TestQuorum.start(directory, OLD)) {
@@ -149,6 +193,16 @@ class FreshetVersionTest {
                 TestNode.config(directory, TestNode.NODE_ID, MetadataNodeConfig.DEFAULT_SNAPSHOT_AFTER_BYTES, Map.of())
                         .withVersions(versions),
                 Clock.system());
+    }
+
+    private static long registerWithReplica(TestNode node) {
+        return TestNode.get(node.controller.registerBroker(
+                        new BrokerSpec(TestNode.NODE_ID, Uuid.randomUuid(), List.of(), null, OFFER)))
+                .brokerEpoch();
+    }
+
+    private static WalLanes lanes(TestNode node) {
+        return node.node.manifests().member(TestNode.NODE_ID).orElseThrow().lanes();
     }
 
     private static short level(TestNode node) {

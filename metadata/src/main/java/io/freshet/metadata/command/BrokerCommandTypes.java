@@ -5,6 +5,7 @@ import io.freshet.common.stream.IdRange;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
+import io.freshet.metadata.TaggedFields;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.command.CommandType.Done;
 import io.freshet.rpc.WireReader;
@@ -13,6 +14,9 @@ import java.util.List;
 
 /** Commands of broker processes, and the barrier: their numbers and how they are encoded. */
 public final class BrokerCommandTypes {
+    /** From this version of a command on, its lanes end with tagged fields. */
+    static final int TAGGED_LANES_VERSION = 1;
+
     public static final Codec<IdRange> ID_RANGE = Codec.of(
             (out, range) -> {
                 out.writeLong(range.first());
@@ -31,6 +35,7 @@ public final class BrokerCommandTypes {
                                 out.writeLong(created.offset());
                             },
                             in -> new RegisteredBroker(in.readLong(), in.readLong())))
+            .atVersion(TAGGED_LANES_VERSION)
             .repeatable();
 
     public static final CommandType<Process, IdRange> ALLOCATE_PRODUCER_IDS = CommandType.of(
@@ -99,7 +104,7 @@ public final class BrokerCommandTypes {
         out.writeUuid(spec.incarnationId());
         writeEndpoints(out, spec.listeners());
         out.writeString(spec.rack());
-        out.writeList(spec.lanes().entries(), WireWriter::writeString);
+        writeLanes(out, spec.lanes());
         FeatureCommandTypes.VERSIONS.write(out, spec.versions());
     }
 
@@ -109,8 +114,20 @@ public final class BrokerCommandTypes {
                 in.readUuid(),
                 readEndpoints(in),
                 in.readNullableString(),
-                WalLanes.ofEntries(in.readList(WireReader::readString)),
+                readLanes(in),
                 FeatureCommandTypes.VERSIONS.read(in));
+    }
+
+    static void writeLanes(WireWriter out, WalLanes lanes) {
+        out.writeList(lanes.entries(), WireWriter::writeString);
+        if (out.version() >= TAGGED_LANES_VERSION) {
+            lanes.tags().write(out);
+        }
+    }
+
+    static WalLanes readLanes(WireReader in) {
+        WalLanes lanes = WalLanes.ofEntries(in.readList(WireReader::readString));
+        return in.version() >= TAGGED_LANES_VERSION ? lanes.withTags(TaggedFields.read(in)) : lanes;
     }
 
     static void writeEndpoints(WireWriter out, List<Endpoint> endpoints) {

@@ -92,9 +92,10 @@ public final class MemberCommandTypes {
                     Codec.of(
                             (WireWriter out, Lanes noted) -> {
                                 Process.write(out, noted.source);
-                                out.writeList(noted.lanes.entries(), WireWriter::writeString);
+                                BrokerCommandTypes.writeLanes(out, noted.lanes);
                             },
-                            in -> new Lanes(Process.read(in), WalLanes.ofEntries(in.readList(WireReader::readString)))))
+                            in -> new Lanes(Process.read(in), BrokerCommandTypes.readLanes(in))))
+            .atVersion(BrokerCommandTypes.TAGGED_LANES_VERSION)
             .repeatable();
 
     public static final List<CommandType<?, ?>> ALL = List.of(

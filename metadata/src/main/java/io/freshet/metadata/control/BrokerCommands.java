@@ -12,6 +12,7 @@ import io.freshet.metadata.ClusterController.RegisteredBroker;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.ProducerIdSpaces;
+import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.MemberRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
@@ -66,7 +67,8 @@ final class BrokerCommands {
         records.add(new ApiMessageAndVersion(registration(spec, brokerEpoch), version.registerBrokerRecordVersion()));
         if (FreshetVersion.of(image) >= FreshetVersion.CLUSTER) {
             boolean isDrained = before != null && before.isDrained();
-            records.add(new MemberRecord(new MemberState(spec.brokerId(), brokerEpoch, false, isDrained, spec.lanes()))
+            WalLanes lanes = spec.lanes().recordedAt(FreshetVersion.of(image));
+            records.add(new MemberRecord(new MemberState(spec.brokerId(), brokerEpoch, false, isDrained, lanes))
                     .versioned());
         }
         for (TopicImage topic : image.topics().topicsById().values()) {

@@ -417,9 +417,9 @@ public final class CommandQueue {
         private static void requireAllowed(MetadataImage image, List<ApiMessageAndVersion> records) {
             for (ApiMessageAndVersion entry : records) {
                 if (entry.message() instanceof FreshetRecord own
-                        && own.since() > FreshetVersion.of(image)
-                        && !raises(records, own.since())) {
-                    FreshetVersion.require(image, own.since(), "The requested operation");
+                        && own.requiredLevel() > FreshetVersion.of(image)
+                        && !raises(records, own.requiredLevel())) {
+                    FreshetVersion.require(image, own.requiredLevel(), "The requested operation");
                 }
             }
         }

@@ -132,9 +132,10 @@ final class MemberCommands {
     }
 
     /** Ignored after the session has ended, because other nodes may then import the broker's WALs and their result takes precedence. */
-    static Decision<Boolean> noteLanes(Speculation state, int brokerId, long brokerEpoch, WalLanes lanes) {
+    static Decision<Boolean> noteLanes(Speculation state, int brokerId, long brokerEpoch, WalLanes reported) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
         MemberState member = state.manifests().members().member(brokerId);
+        WalLanes lanes = reported.recordedAt(FreshetVersion.of(state.image()));
         if (member == null || member.hasEnded() || member.lanes().equals(lanes)) {
             return Decision.of(List.of(), false);
         }

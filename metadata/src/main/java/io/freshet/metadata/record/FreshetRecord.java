@@ -2,6 +2,7 @@
 package io.freshet.metadata.record;
 
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.TaggedFields;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -15,8 +16,8 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
- * A record of ours in the metadata log. Integers are big-endian and of fixed width; lists start with an int count. Every
- * kind has version 0; a change of layout gets a new version and a feature level that allows it. Not changed after it was
+ * A record of ours in the metadata log. Integers are big-endian and of fixed width; lists start with an int count. Version 1 of
+ * every kind is version 0 followed by {@link TaggedFields}, and is written only for a record that has any. Not changed after it was
  * read or built.
  */
 public abstract sealed class FreshetRecord implements ApiMessage
@@ -41,6 +42,8 @@ public abstract sealed class FreshetRecord implements ApiMessage
                 EntryRecord {
     /** The first of the api keys that are ours; Kafka's own are far below. */
     public static final short FIRST_API_KEY = 20001;
+
+    private static final short TAGGED_VERSION = 1;
 
     private final short apiKey;
 
@@ -81,9 +84,14 @@ public abstract sealed class FreshetRecord implements ApiMessage
         };
     }
 
-    /** This record as the log takes it, at the newest version. */
+    /** This record as the log takes it, at the oldest version that can hold it. */
     public final ApiMessageAndVersion versioned() {
-        return new ApiMessageAndVersion(this, highestSupportedVersion());
+        return new ApiMessageAndVersion(this, tags().isEmpty() ? 0 : TAGGED_VERSION);
+    }
+
+    /** The level of {@link FreshetVersion} that this record requires, with its tagged fields. */
+    public final int requiredLevel() {
+        return tags().isEmpty() ? since() : Math.max(since(), FreshetVersion.TAGGED_FIELDS);
     }
 
     /** The level of {@link FreshetVersion} from which on this kind may be written. */
@@ -97,6 +105,13 @@ public abstract sealed class FreshetRecord implements ApiMessage
 
     abstract void decode(Readable in);
 
+    TaggedFields tags() {
+        return TaggedFields.NONE;
+    }
+
+    /** Called after {@link #decode} if the record has tagged fields. */
+    void decodeTags(TaggedFields tags) {}
+
     @Override
     public final short apiKey() {
         return apiKey;
@@ -109,25 +124,31 @@ public abstract sealed class FreshetRecord implements ApiMessage
 
     @Override
     public final short highestSupportedVersion() {
-        return 0;
+        return TAGGED_VERSION;
     }
 
     @Override
     public final void addSize(MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
         check(version);
-        size.addBytes(sizeBytes());
+        size.addBytes(sizeBytes() + (version == TAGGED_VERSION ? tags().encode().remaining() : 0));
     }
 
     @Override
     public final void write(Writable out, ObjectSerializationCache cache, short version) {
         check(version);
         encode(out);
+        if (version == TAGGED_VERSION) {
+            out.writeByteBuffer(tags().encode());
+        }
     }
 
     @Override
     public final void read(Readable in, short version) {
         check(version);
         decode(in);
+        if (version == TAGGED_VERSION) {
+            decodeTags(TaggedFields.decode(in.readByteBuffer(in.remaining())));
+        }
     }
 
     @Override
@@ -141,7 +162,7 @@ public abstract sealed class FreshetRecord implements ApiMessage
     }
 
     private void check(short version) {
-        if (version != 0) {
+        if (version < 0 || version > TAGGED_VERSION) {
             throw new UnsupportedVersionException("Metadata record kind " + apiKey + " has unsupported version "
                     + version + ": it was written by a newer version; upgrade this node");
         }

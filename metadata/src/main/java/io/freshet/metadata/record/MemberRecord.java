@@ -3,6 +3,7 @@ package io.freshet.metadata.record;
 
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
+import io.freshet.metadata.TaggedFields;
 import io.freshet.metadata.WalLanes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.apache.kafka.common.protocol.Writable;
 
 /**
  * What is kept of a broker, as a whole: brokerId int, brokerEpoch long, flags byte (1 lapsed, 2 drained, 4 revoked), count int, then
- * per entry of its {@link WalLanes} length int and text in UTF-8.
+ * per entry of its {@link WalLanes} length int and text in UTF-8. The tagged fields are those of the lanes.
  */
 public final class MemberRecord extends FreshetRecord {
     static final short API_KEY = FIRST_API_KEY + 12;
@@ -82,6 +83,16 @@ public final class MemberRecord extends FreshetRecord {
                 (flags & REVOKED) != 0,
                 (flags & DRAINED) != 0,
                 WalLanes.ofEntries(lanes));
+    }
+
+    @Override
+    TaggedFields tags() {
+        return member.lanes().tags();
+    }
+
+    @Override
+    void decodeTags(TaggedFields tags) {
+        member = member.holding(member.lanes().withTags(tags));
     }
 
     @Override

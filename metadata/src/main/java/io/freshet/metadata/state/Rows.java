@@ -8,6 +8,7 @@ import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.PendingReassignment;
+import io.freshet.metadata.TaggedFields;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.record.PlaceWalRecord;
 import java.nio.ByteBuffer;
@@ -129,12 +130,15 @@ final class Rows {
                 keyIn.getLong(), keyIn.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
+    /** The tagged fields are omitted if there are none. */
     static byte[] encodeMember(MemberState member) {
         List<byte[]> names = member.lanes().entries().stream()
                 .map(lane -> lane.getBytes(StandardCharsets.UTF_8))
                 .toList();
         int namesBytes = names.stream().mapToInt(name -> 4 + name.length).sum();
-        ByteBuffer out = ByteBuffer.allocate(1 + 8 + 1 + 4 + namesBytes)
+        TaggedFields tags = member.lanes().tags();
+        ByteBuffer tail = tags.isEmpty() ? ByteBuffer.allocate(0) : tags.encode();
+        ByteBuffer out = ByteBuffer.allocate(1 + 8 + 1 + 4 + namesBytes + tail.remaining())
                 .put(VERSION)
                 .putLong(member.brokerEpoch())
                 .put((byte) ((member.isLapsed() ? LAPSED : 0)
@@ -142,7 +146,7 @@ final class Rows {
                         | (member.isRevoked() ? REVOKED : 0)))
                 .putInt(names.size());
         names.forEach(name -> out.putInt(name.length).put(name));
-        return out.array();
+        return out.put(tail).array();
     }
 
     static MemberState decodeMember(byte[] key, byte[] value) {
@@ -163,7 +167,7 @@ final class Rows {
                 (flags & LAPSED) != 0,
                 (flags & REVOKED) != 0,
                 (flags & DRAINED) != 0,
-                WalLanes.ofEntries(lanes));
+                WalLanes.ofEntries(lanes).withTags(in.hasRemaining() ? TaggedFields.decode(in) : TaggedFields.NONE));
     }
 
     static PendingReassignment decodeReassignment(byte[] key, byte[] value) {

@@ -204,7 +204,8 @@ final class CommandSamples extends DrawnValues {
                                 random.nextBoolean() ? text() : null,
                                 WalLanes.of(list(this::text))
                                         .with(random.nextBoolean() ? mark() : null)
-                                        .in(storeMark()),
+                                        .in(storeMark())
+                                        .withReplica(random.nextBoolean()),
                                 versions()),
                         new RegisteredBroker(random.nextLong(), random.nextLong())),
                 new Sample<>(BrokerCommandTypes.ALLOCATE_PRODUCER_IDS, process(), ids()),
@@ -316,7 +317,10 @@ final class CommandSamples extends DrawnValues {
                         MemberCommandTypes.NOTE_LANES,
                         new MemberCommandTypes.Lanes(
                                 process(),
-                                WalLanes.of(list(this::text)).with(mark()).in(storeMark())),
+                                WalLanes.of(list(this::text))
+                                        .with(mark())
+                                        .in(storeMark())
+                                        .withReplica(random.nextBoolean())),
                         Done.DONE),
                 new Sample<>(MemberCommandTypes.UNREGISTER_BROKER, random.nextInt(), Done.DONE),
                 new Sample<>(

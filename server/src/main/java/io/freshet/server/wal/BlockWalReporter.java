@@ -40,6 +40,7 @@ public final class BlockWalReporter implements AutoCloseable {
     private long settledOffset = WalLanes.NOT_SETTLED;
     private long lateSinceMs = WalLanes.NOT_LATE;
     private volatile boolean hasFailed;
+    private volatile boolean isStopped;
 
     /** @param reported the lanes reported in the registration */
     public record Registration(int brokerId, long brokerEpoch, WalLanes reported) {}
@@ -61,6 +62,26 @@ public final class BlockWalReporter implements AutoCloseable {
         this.wal = wal;
         this.reported = registration.reported;
         this.timer = scheduler.scheduleRepeatedly(PERIOD_MS, () -> note(false));
+        metadata.addListener((delta, image) -> {
+            if (delta.featuresDelta() != null && !isStopped) {
+                scheduler.schedule(0, this::levelChanged);
+            }
+        });
+    }
+
+    private synchronized void levelChanged() {
+        if (!isStopped && isOfferMissing()) {
+            note(false);
+        }
+    }
+
+    /** The quorum discards {@link WalLanes#hasReplica} until the feature level allows it. */
+    private boolean isOfferMissing() {
+        return reported.recordedAt(FreshetVersion.of(metadata.image())).hasReplica()
+                && metadata.manifests()
+                        .member(registration.brokerId)
+                        .filter(member -> !member.hasEnded() && !member.lanes().hasReplica())
+                        .isPresent();
     }
 
     /** Reports {@link WalLanes#settledOffset}. */
@@ -82,7 +103,7 @@ public final class BlockWalReporter implements AutoCloseable {
         BlockWal present = wal.get();
         WalLanes lanes = (present == null || present.failure().isPresent() ? reported : lanes(present, isClosed))
                 .lateSince(lateSinceMs);
-        if (lanes.equals(reported) && !hasFailed) {
+        if (lanes.equals(reported) && !hasFailed && !isOfferMissing()) {
             return CompletableFuture.completedFuture(null);
         }
         reported = lanes;
@@ -111,6 +132,7 @@ public final class BlockWalReporter implements AutoCloseable {
     /** The WAL is closed: if it is empty, nothing is missed should it be lost before the next start. */
     @Override
     public void close() {
+        isStopped = true;
         timer.cancel();
         try {
             Waiting.on("the final report of the block WAL position", LAST_NOTE_TIMEOUT, note(true));
