@@ -278,6 +278,15 @@ public final class StreamStorage implements AutoCloseable {
         return parts.segmentReader();
     }
 
+    /** A broker in {@code rack} reads the slots of a lane. Lasts for 30 seconds. */
+    public void expectReaders(String laneName, String rack) {
+        for (WalLane lane : lanes.all()) {
+            if (lane.name().equals(laneName)) {
+                lane.wal().expectReaders(rack);
+            }
+        }
+    }
+
     /** Names of the WAL lanes that streams may use, the default first. */
     public List<String> laneNames() {
         return lanes.all().stream().map(WalLane::name).toList();

@@ -111,7 +111,7 @@ class ZoneReadersIT {
             try {
                 createTopics(cluster);
                 producer.initTransactions();
-                readTail(cluster, producer, lane.equals("express"));
+                readTail(cluster, producer);
                 readAcrossAMove(cluster, producer);
                 readDeletedRecords(cluster);
             } finally {
@@ -128,24 +128,26 @@ class ZoneReadersIT {
         cluster.admin.createTopics(topics).all().get(30, TimeUnit.SECONDS);
     }
 
-    /** @param mayUpload with the replicated WAL, the tail is uploaded every 10 seconds, and is then read from objects */
-    private void readTail(EmbeddedCluster cluster, KafkaProducer<String, String> producer, boolean mayUpload)
-            throws Exception {
+    /** Only the records after the subscriptions are measured, because earlier ones may have been uploaded or lack a third copy. */
+    private void readTail(EmbeddedCluster cluster, KafkaProducer<String, String> producer) throws Exception {
         write(producer);
         readers.add(new Reader(cluster, "client.id", "first,freshet_az=b"));
         readers.add(new Reader(cluster, "client.id", "second,freshet_az=b"));
         readers.add(new Reader(cluster, "client.rack", "c"));
         awaitAllRecords();
+        double[] tailBefore = {0, 0, tailBytes(cluster, 2), tailBytes(cluster, 3)};
+        int sentBefore = sent;
         write(producer);
         awaitAllRecords();
 
         double topicBytes = (double) sent * PADDING.length();
+        double newBytes = (double) (sent - sentBefore) * PADDING.length();
         assertThat(metric(cluster, 1, "freshet_fetch_bytes_total")).isZero();
         assertThat(metric(cluster, 2, "freshet_zone_proxied_bytes_total")).isGreaterThan(4 * topicBytes);
         for (int brokerId : List.of(2, 3)) {
-            assertThat(metric(cluster, brokerId, "freshet_zone_bytes_total", "tail"))
+            assertThat(tailBytes(cluster, brokerId) - tailBefore[brokerId])
                     .as("only the block WAL's tail crosses, and only once")
-                    .isBetween(mayUpload ? 0 : topicBytes, 1.05 * topicBytes);
+                    .isBetween(newBytes, 1.05 * newBytes);
             assertThat(metric(cluster, brokerId, "freshet_zone_store_reads_total"))
                     .isPositive();
         }
@@ -169,7 +171,7 @@ class ZoneReadersIT {
         awaitAllRecords();
 
         assertThat(metric(cluster, 1, "freshet_zone_proxied_bytes_total")).isGreaterThan(2.0 * sent * PADDING.length());
-        assertThat(metric(cluster, 1, "freshet_zone_bytes_total", "tail")).isLessThan(sent * PADDING.length() / 2.0);
+        assertThat(tailBytes(cluster, 1)).isLessThan(sent * PADDING.length() / 2.0);
         assertThat(metric(cluster, 2, "freshet_zone_reader_failures_total", "store"))
                 .isZero();
     }
@@ -217,6 +219,10 @@ class ZoneReadersIT {
                     readers.forEach(
                             reader -> assertThat(reader.keysByTopic.values()).containsOnly(committed));
                 });
+    }
+
+    private double tailBytes(EmbeddedCluster cluster, int brokerId) throws Exception {
+        return metric(cluster, brokerId, "freshet_zone_bytes_total", "tail");
     }
 
     private double metric(EmbeddedCluster cluster, int brokerId, String name, String... labels) throws Exception {

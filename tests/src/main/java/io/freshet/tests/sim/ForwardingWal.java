@@ -52,6 +52,11 @@ public class ForwardingWal implements WriteAheadLog {
     }
 
     @Override
+    public void expectReaders(String rack) {
+        real.expectReaders(rack);
+    }
+
+    @Override
     public int slotSizeBytes(long lsn) {
         return real.slotSizeBytes(lsn);
     }

@@ -26,7 +26,7 @@ public final class ZoneBytes {
         FETCH,
         /** From this relay to an owner. */
         RELAY,
-        /** From an owner to this zone reader. */
+        /** From an owner, or a replica of its WAL, to this zone reader. */
         TAIL,
         /** Only for requests: from a store of a WAL, other than the cluster's object store, to this zone reader. */
         WAL

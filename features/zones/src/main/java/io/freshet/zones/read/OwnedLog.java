@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 public interface OwnedLog {
     long streamId();
 
+    String lane();
+
     long logStartOffset();
 
     long highWatermark();

@@ -26,6 +26,11 @@ public class OwnedPartition implements OwnedLog {
     }
 
     @Override
+    public String lane() {
+        return partition.stream().lane();
+    }
+
+    @Override
     public long logStartOffset() {
         return partition.logStartOffset();
     }

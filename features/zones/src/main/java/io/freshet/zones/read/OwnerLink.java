@@ -133,7 +133,12 @@ final class OwnerLink {
         }
         long sequence = current.sent++;
         ByteBuffer request = new WatchRequest(
-                        context.parts.brokerId(), current.id, sequence, context.inlineBytes(), added, current.removed)
+                        context.parts.brokerId(),
+                        current.id,
+                        sequence,
+                        context.inlineBytes(ownerId),
+                        added,
+                        current.removed)
                 .encode();
         current.removed.clear();
         context.steps.whenDone(
@@ -228,8 +233,8 @@ final class OwnerLink {
             return;
         }
         locates++;
-        LocateRequest request =
-                new LocateRequest(context.parts.brokerId(), session.id, partition.handle, context.inlineBytes(), query);
+        LocateRequest request = new LocateRequest(
+                context.parts.brokerId(), session.id, partition.handle, context.inlineBytes(ownerId), query);
         CompletableFuture<LocateResponse> call = context.parts
                 .calls()
                 .call(ownerId, Subject.LOCATE, request.encode())

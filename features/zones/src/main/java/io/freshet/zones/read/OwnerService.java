@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /** Reports to the zone readers of other brokers where the records of this broker's partitions are. Thread-safe; never blocks. */
 public final class OwnerService implements AutoCloseable {
@@ -34,6 +35,7 @@ public final class OwnerService implements AutoCloseable {
      * The collaborators.
      *
      * @param logs the partition, if it is open on this broker with that topic ID and leader epoch
+     * @param expectReader notifies the WAL of a lane that a broker, given by its ID, reads its slots
      * @param mayServe whether this broker may serve all of its partitions
      * @param holdsLease whether it does so under its lease, and not under the extension of it
      */
@@ -41,6 +43,7 @@ public final class OwnerService implements AutoCloseable {
             long brokerEpoch,
             BrokerCalls calls,
             Function<PartitionKey, Optional<OwnedLog>> logs,
+            ObjIntConsumer<String> expectReader,
             BooleanSupplier mayServe,
             BooleanSupplier holdsLease,
             Clock clock,
@@ -78,7 +81,11 @@ public final class OwnerService implements AutoCloseable {
             previous.close();
         }
         OwnerSession session = new OwnerSession(
-                new SessionId(parts.brokerEpoch(), ++sessionCount), parts, steps, () -> sessions.remove(readerId));
+                new SessionId(parts.brokerEpoch(), ++sessionCount),
+                readerId,
+                parts,
+                steps,
+                () -> sessions.remove(readerId));
         sessions.put(readerId, session);
         return session.poll(request);
     }

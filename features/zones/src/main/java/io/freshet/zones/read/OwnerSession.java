@@ -6,10 +6,12 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,11 @@ final class OwnerSession {
     private static final int MAX_INLINE_BYTES = 4 << 20;
     private static final int MAX_DEFERRALS = 20;
 
+    /** A replicated WAL sends its slots to the reader's zone for 30 seconds after each notification. */
+    private static final int EXPECT_READER_MS = 5_000;
+
     private final SessionId id;
+    private final int readerId;
     private final OwnerService.Parts parts;
     private final Steps steps;
     private final Runnable onClosed;
@@ -35,20 +41,24 @@ final class OwnerSession {
     private final Map<Integer, Subscription> subscriptions = new LinkedHashMap<>();
     private final Queue<Subscription> changed = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isFlushDue = new AtomicBoolean();
+    private final Set<String> notifiedLanes = new HashSet<>();
     private final List<Integer> closed = new ArrayList<>();
     private @Nullable CompletableFuture<ByteBuffer> poll;
     private long polledAtNs;
+    private long expectedAtNs;
     private long nextSequence;
     private int inlineBytes;
     private int deferrals;
     private boolean isClosed;
 
-    OwnerSession(SessionId id, OwnerService.Parts parts, Steps steps, Runnable onClosed) {
+    OwnerSession(SessionId id, int readerId, OwnerService.Parts parts, Steps steps, Runnable onClosed) {
         this.id = id;
+        this.readerId = readerId;
         this.parts = parts;
         this.steps = steps;
         this.onClosed = onClosed;
         this.polledAtNs = parts.clock().nanoTime();
+        this.expectedAtNs = polledAtNs;
         this.checks = steps.every(CHECK_MS, this::check);
     }
 
@@ -86,7 +96,16 @@ final class OwnerSession {
             Subscription subscription =
                     new Subscription(added.handle(), added.key().leaderEpoch(), log, this::onChange);
             subscriptions.put(added.handle(), subscription);
+            expectReader(subscription);
             subscription.start();
+        }
+    }
+
+    /** Only the lanes that the reader has subscribed to, because a copy for it crosses zones. */
+    private void expectReader(Subscription subscription) {
+        String lane = subscription.log().lane();
+        if (notifiedLanes.add(lane)) {
+            parts.expectReader().accept(lane, readerId);
         }
     }
 
@@ -199,6 +218,11 @@ final class OwnerSession {
             respond(List.of());
         } else {
             subscriptions.values().forEach(Subscription::check);
+            if (TimeUnit.NANOSECONDS.toMillis(parts.clock().nanoTime() - expectedAtNs) >= EXPECT_READER_MS) {
+                expectedAtNs = parts.clock().nanoTime();
+                notifiedLanes.clear();
+                subscriptions.values().forEach(this::expectReader);
+            }
         }
     }
 

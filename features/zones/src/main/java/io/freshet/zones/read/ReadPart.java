@@ -54,6 +54,9 @@ public final class ReadPart implements ZonePart, FetchRouter {
                         .log(key.id().topicPartition())
                         .filter(key::matches)
                         .map(OwnedPartition::new),
+                (lane, readerId) -> broker.storage()
+                        .streams()
+                        .expectReaders(lane, context.map().get().zoneOf(readerId)),
                 broker.topics().mayServe(),
                 broker.topics().holdsLease(),
                 broker.services().clock(),
@@ -71,6 +74,7 @@ public final class ReadPart implements ZonePart, FetchRouter {
     private ZoneReader startReader() {
         ZoneReader started = new ZoneReader(new ZoneReader.Parts(
                 broker.config().nodeId(),
+                context.zone(),
                 context.calls(),
                 broker.storage().walStores(),
                 brokerId -> broker.metadata().manifests().wals(brokerId),
@@ -97,6 +101,11 @@ public final class ReadPart implements ZonePart, FetchRouter {
             if (!from.equals(context.zone())) {
                 context.bytes().crossed(ZoneBytes.Kind.TAIL, from, context.zone(), bytes);
             }
+        }
+
+        @Override
+        public void receivedFromReplica(String rack, long bytes) {
+            context.bytes().crossed(ZoneBytes.Kind.TAIL, context.map().get().zoneNamed(rack), context.zone(), bytes);
         }
 
         @Override

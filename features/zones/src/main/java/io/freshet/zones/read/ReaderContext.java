@@ -29,8 +29,7 @@ final class ReaderContext {
     final TailCache cache;
     final Slots slots;
     private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(30));
-    /** Reading a slot from the voter in this zone costs nothing. */
-    private final boolean hasReplicatedWal;
+    private final ZoneReplicas replicas;
 
     private long storePausedUntilMs;
 
@@ -38,9 +37,8 @@ final class ReaderContext {
         this.parts = parts;
         this.steps = new Steps(parts.executor(), parts.scheduler());
         this.cache = new TailCache(parts.cacheBytes(), this::nowMs);
-        this.slots = new Slots(parts, steps, cache);
-        this.hasReplicatedWal = parts.wals().apply(parts.brokerId()).stream()
-                .anyMatch(wal -> !wal.isSealed() && wal.placement().isReplicated());
+        this.replicas = new ZoneReplicas(parts, steps);
+        this.slots = new Slots(parts, steps, cache, new SlotStores(parts, steps, replicas));
         this.storePausedUntilMs = nowMs();
         failures("leader");
         failures("store");
@@ -54,10 +52,18 @@ final class ReaderContext {
         return nowMs() < storePausedUntilMs && !parts.isStrict().getAsBoolean();
     }
 
-    int inlineBytes() {
-        return avoidsStore()
-                ? WatchRequest.ALWAYS_INLINE
-                : hasReplicatedWal || parts.isStrict().getAsBoolean() ? 0 : INLINE_BYTES;
+    int inlineBytes(int ownerId) {
+        if (avoidsStore()) {
+            return WatchRequest.ALWAYS_INLINE;
+        }
+        return hasReplicaHere(ownerId) || parts.isStrict().getAsBoolean() ? 0 : INLINE_BYTES;
+    }
+
+    /** Reading a slot from a replica in this zone costs nothing. */
+    private boolean hasReplicaHere(int ownerId) {
+        return parts.wals().apply(ownerId).stream()
+                .anyMatch(
+                        wal -> !wal.isSealed() && replicas.find(wal.placement()).isPresent());
     }
 
     void storeFailed(Throwable error) {

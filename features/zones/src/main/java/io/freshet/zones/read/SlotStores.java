@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.replica.ReplicaSlots;
@@ -33,11 +34,13 @@ final class SlotStores {
 
     private final ZoneReader.Parts parts;
     private final Steps steps;
+    private final ZoneReplicas replicas;
     private final StoreSpeeds speeds = new StoreSpeeds();
 
-    SlotStores(ZoneReader.Parts parts, Steps steps) {
+    SlotStores(ZoneReader.Parts parts, Steps steps, ZoneReplicas replicas) {
         this.parts = parts;
         this.steps = steps;
+        this.replicas = replicas;
     }
 
     /**
@@ -46,12 +49,15 @@ final class SlotStores {
      * @param decoder verifies a copy, without the lock, and throws if it is unusable
      */
     <T> CompletableFuture<T> read(SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder) {
-        Map<String, WalStore> stores = new LinkedHashMap<>();
-        parts.wals().apply(key.brokerId()).stream()
+        WalPlacement placement = parts.wals().apply(key.brokerId()).stream()
                 .filter(wal -> wal.brokerEpoch() == key.brokerEpoch())
-                .flatMap(wal -> wal.placement().stores().stream())
-                .forEach(store -> stores.put(store.uri(), store));
-        Request<T> request = new Request<>(key, sizeBytes, decoder, stores);
+                .map(WalState::placement)
+                .findAny()
+                .orElse(WalPlacement.MAIN);
+        Map<String, WalStore> stores = new LinkedHashMap<>();
+        placement.stores().forEach(store -> stores.put(store.uri(), store));
+        String inZone = replicas.find(placement).map(WalStore::uri).orElse("");
+        Request<T> request = new Request<>(key, sizeBytes, decoder, stores, inZone);
         List<String> uris = List.copyOf(stores.keySet());
         if (uris.size() > 1) {
             return new Race<>(request, uris).start();
@@ -69,8 +75,9 @@ final class SlotStores {
         return get(parts.stores()::main, request);
     }
 
+    /** @param inZone the URI of the replica in this zone; empty if there is none */
     private record Request<T>(
-            SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder, Map<String, WalStore> stores) {}
+            SlotKey key, int sizeBytes, Function<ByteBuffer, T> decoder, Map<String, WalStore> stores, String inZone) {}
 
     private <T> CompletableFuture<T> getFrom(String uri, Request<T> request) {
         parts.tailBytes().slotRequested(false);
@@ -78,7 +85,17 @@ final class SlotStores {
         if (store.isReplica()) {
             ReplicaSlots slots =
                     parts.stores().replicas().slots(request.key.brokerId(), request.key.brokerEpoch(), store);
-            return slots.read(request.key.slot()).thenApplyAsync(request.decoder, parts.executor());
+            if (uri.equals(request.inZone)) {
+                return replicas.read(slots, request.key.slot()).thenApplyAsync(request.decoder, parts.executor());
+            }
+            String rack = replicas.rackOf(store);
+            return slots.read(request.key.slot())
+                    .thenApplyAsync(
+                            bytes -> {
+                                parts.tailBytes().receivedFromReplica(rack, bytes.remaining());
+                                return request.decoder.apply(bytes);
+                            },
+                            parts.executor());
         }
 
         return get(() -> parts.stores().open(uri), request);
@@ -96,7 +113,10 @@ final class SlotStores {
                 .thenApplyAsync(request.decoder, parts.executor());
     }
 
-    /** Reads from the fastest store, and from the next one as soon as a read fails or is slow. The first intact copy wins. */
+    /**
+     * Reads from the replica in this zone or else the fastest store, and from the next one as soon as a read fails or is slow. The first
+     * intact copy wins.
+     */
     private final class Race<T> {
         private final Request<T> request;
         private final Deque<String> waiting;
@@ -109,6 +129,13 @@ final class SlotStores {
         }
 
         CompletableFuture<T> start() {
+            if (waiting.remove(request.inZone)) {
+                if (!speeds.isOverdue(request.inZone)) {
+                    send(request.inZone);
+                    return result;
+                }
+                waiting.addLast(request.inZone);
+            }
             send(waiting.remove());
             speeds.probe(List.copyOf(waiting)).ifPresent(uri -> {
                 waiting.remove(uri);
@@ -122,7 +149,9 @@ final class SlotStores {
             reads.add(read);
             speeds.started(uri);
             Scheduler.Cancellable hedge = parts.scheduler()
-                    .schedule(speeds.hedgeDelayMs(uri, request.sizeBytes), () -> steps.execute(() -> onSlow(read)));
+                    .schedule(
+                            speeds.hedgeDelayMs(uri, uri.equals(request.inZone), request.sizeBytes),
+                            () -> steps.execute(() -> onSlow(read)));
             steps.whenDone(getFrom(uri, request), (copy, error) -> {
                 hedge.cancel();
                 speeds.ended(uri);
@@ -136,6 +165,7 @@ final class SlotStores {
 
         private void onSlow(Read read) {
             read.isSlow = true;
+            speeds.becameSlow(read.uri);
             if (read.failure == null) {
                 proceed();
             }

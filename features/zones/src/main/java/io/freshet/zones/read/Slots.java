@@ -71,11 +71,11 @@ final class Slots {
         }
     }
 
-    Slots(ZoneReader.Parts parts, Steps steps, TailCache cache) {
+    Slots(ZoneReader.Parts parts, Steps steps, TailCache cache, SlotStores stores) {
         this.parts = parts;
         this.steps = steps;
         this.cache = cache;
-        this.stores = new SlotStores(parts, steps);
+        this.stores = stores;
     }
 
     /** The stream's blocks in offset order, or null if the slot is not in memory. */

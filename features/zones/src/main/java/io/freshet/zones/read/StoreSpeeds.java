@@ -27,6 +27,7 @@ final class StoreSpeeds {
 
         private long lastLoad;
         private int readsInFlight;
+        private boolean isOverdue;
     }
 
     private Speed of(String uri) {
@@ -48,9 +49,13 @@ final class StoreSpeeds {
                         .min(Comparator.comparingLong(uri -> of(uri).lastLoad));
     }
 
-    /** The time after which a read from this store counts as slow. */
-    long hedgeDelayMs(String uri, int sizeBytes) {
-        long usualMs = (long) (3 * of(uri).latencyMs);
+    /**
+     * The time after which a read from this store counts as slow.
+     *
+     * @param isInZone whether it is the replica in this zone, so that a read from any other store costs more
+     */
+    long hedgeDelayMs(String uri, boolean isInZone, int sizeBytes) {
+        long usualMs = isInZone ? MAX_HEDGE_MS : (long) (3 * of(uri).latencyMs);
         return Math.max(MIN_HEDGE_MS, Math.min(MAX_HEDGE_MS, usualMs)) + sizeBytes / SLOW_BYTES_PER_MS;
     }
 
@@ -59,8 +64,18 @@ final class StoreSpeeds {
         of(uri).lastLoad = loads;
     }
 
+    void becameSlow(String uri) {
+        of(uri).isOverdue = of(uri).readsInFlight > 0;
+    }
+
+    /** Whether a read is slow, and the store has not responded since. */
+    boolean isOverdue(String uri) {
+        return of(uri).isOverdue;
+    }
+
     void ended(String uri) {
         of(uri).readsInFlight--;
+        of(uri).isOverdue = false;
     }
 
     void sample(String uri, double latencyMs) {

@@ -41,6 +41,7 @@ public final class ZoneReader implements AutoCloseable {
      */
     public record Parts(
             int brokerId,
+            String zone,
             BrokerCalls calls,
             WalStores stores,
             IntFunction<List<WalState>> wals,
@@ -57,6 +58,9 @@ public final class ZoneReader implements AutoCloseable {
     public interface TailBytes {
         /** Record bytes came over the network. */
         void received(int ownerId, long bytes);
+
+        /** A slot came from a replica in {@code rack}, which is empty if it is unknown. */
+        default void receivedFromReplica(String rack, long bytes) {}
 
         /** A GET request for a slot was sent, to the cluster's object store or to a store of the WAL. */
         default void slotRequested(boolean isMainStore) {}

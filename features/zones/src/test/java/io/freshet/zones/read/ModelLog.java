@@ -165,6 +165,11 @@ final class ModelLog implements OwnedLog {
     }
 
     @Override
+    public String lane() {
+        return "lane-" + key.id().partition();
+    }
+
+    @Override
     public long logStartOffset() {
         return logStartOffset;
     }

@@ -73,6 +73,7 @@ import org.apache.kafka.image.MetadataImage;
 /** An owner and a zone reader behind a real fetch handler, on virtual time. */
 final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader, ZoneReader.TailBytes {
     static final int OWNER = 1;
+    static final String ZONE = "b";
     static final int CALL_MS = 1;
     static final int GET_MS = 30;
     static final long BROKER_EPOCH = 9;
@@ -95,7 +96,11 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     long nowMs;
     long wireBytes;
     long inlineBytes;
+    long replicaBytes;
     int slotReads;
+
+    final ModelReplicas replicas = new ModelReplicas();
+    final List<String> expectedReaders = new ArrayList<>();
     /** The owner's WALs that have stores of their own, as the reader's metadata lists them. */
     final List<WalState> wals = new ArrayList<>();
 
@@ -123,8 +128,10 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
         restartOwner();
         reader = new ZoneReader(new ZoneReader.Parts(
                 2,
+                ZONE,
                 this,
-                new WalStores(slowStore(), walStores::get, new WalStoreOwner("test", new UUID(1, 1), List::of), 0),
+                new WalStores(
+                        slowStore(), walStores::get, new WalStoreOwner("test", new UUID(1, 1), List::of), 0, replicas),
                 brokerId -> wals,
                 this,
                 this,
@@ -187,6 +194,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
                 BROKER_EPOCH,
                 this,
                 key -> Optional.<OwnedLog>of(logs.get(key.id().partition())).filter(log -> !log.isFailed()),
+                (lane, readerId) -> expectedReaders.add(lane + " for " + readerId),
                 () -> hasLease || isLeaseExtended,
                 () -> hasLease,
                 this,
@@ -380,6 +388,11 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     @Override
     public void received(int ownerId, long bytes) {
         inlineBytes += bytes;
+    }
+
+    @Override
+    public void receivedFromReplica(String rack, long bytes) {
+        replicaBytes += bytes;
     }
 
     @Override

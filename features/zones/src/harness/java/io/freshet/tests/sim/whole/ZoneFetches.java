@@ -53,6 +53,8 @@ final class ZoneFetches {
                         .log(key.id().topicPartition())
                         .filter(key::matches)
                         .map(zones.sabotage()::owned),
+                (lane, readerId) ->
+                        storage.streams().expectReaders(lane, broker.map().zoneOf(readerId)),
                 () -> member.mayServe() || (!member.isOver() && served.getAsBoolean()),
                 member::mayServe,
                 process,
@@ -60,6 +62,7 @@ final class ZoneFetches {
                 process.pool()));
         this.reader = new ZoneReader(new ZoneReader.Parts(
                 member.id(),
+                broker.map().zoneOf(member.id()),
                 broker.calls(),
                 storage.walStores(),
                 brokerId -> member.run().quorum().manifests().wals(brokerId),
