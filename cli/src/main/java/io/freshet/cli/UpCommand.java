@@ -12,6 +12,7 @@ import io.freshet.command.local.LocalClusterNode;
 import io.freshet.command.local.LocalZones;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.server.BrokerServer;
 import java.io.PrintWriter;
@@ -80,9 +81,9 @@ final class UpCommand implements Callable<Integer> {
             names = "--wal",
             paramLabel = "TYPE",
             description =
-                    "The write-ahead logs to run: block, s3, both (block and s3) or express. With both, topics use the block WAL unless they"
+                    "The write-ahead logs to run: block, s3, both (block and s3), replicated or express. With both, topics use the block WAL unless they"
                             + " set wal.lane. With s3, no local disk is needed: an empty data directory is restored"
-                            + " from the bucket. With express, topics use the express WAL unless they set wal.lane=s3; its"
+                            + " from the bucket. The replicated WAL needs three brokers, which is then the default of --brokers. With express, topics use the express WAL unless they set wal.lane=s3; its"
                             + " stores are three local directories, or those in --override wal.express.uris=….")
     @Nullable
     WalChoice wal;
@@ -93,6 +94,9 @@ final class UpCommand implements Callable<Integer> {
         block(Map.of(WalKeys.WAL_LANES, WalKeys.BLOCK, WalKeys.WAL_LANE, WalKeys.BLOCK)),
         /** The object store, which mirrors the metadata too. */
         s3(Map.of(WalKeys.WAL_LANES, WalKeys.S3, WalKeys.WAL_LANE, WalKeys.S3, FreshetKeys.METADATA_MIRROR, "sync")),
+        /** The disks of a local cluster's nodes. */
+        replicated(
+                Map.of(WalKeys.WAL_LANES, WalKeys.REPLICATED + "," + WalKeys.S3, WalKeys.WAL_LANE, WalKeys.REPLICATED)),
         /** Three stores, with the S3 WAL as the fallback during an outage of two. */
         express(Map.of(
                 WalKeys.WAL_LANES,
@@ -116,7 +120,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Run a local cluster of N broker processes that share one object store. The"
-                            + " first three are voters, and hold the replicated WAL. If N is less than 3, only the first is a voter, and the brokers use the S3 WAL. Free ports are selected"
+                            + " first three are voters, and the brokers use the replicated WAL. If N is less than 3, only the first is a voter, and the brokers use the S3 WAL. Free ports are selected"
                             + " unless --port and --http-port specify the first ones. A larger N adds brokers to an existing local cluster. See `freshet broker`.")
     @Nullable
     Integer brokers;
@@ -151,6 +155,9 @@ final class UpCommand implements Callable<Integer> {
         if (brokers == null && zones != null) {
             brokers = LocalZones.parse(zones).names().size();
         }
+        if (wal == WalChoice.replicated) {
+            brokers = replicatedBrokers();
+        }
         if (brokers != null && isSecure) {
             throw new FreshetException(
                     ErrorKind.INVALID,
@@ -168,6 +175,17 @@ final class UpCommand implements Callable<Integer> {
         String authentication = isSecure ? SecureDemo.in(data).clientFile().toString() : "";
         printWelcome(out, config, server, authentication);
         return ServerRun.untilStopped(server);
+    }
+
+    private int replicatedBrokers() {
+        int size = brokers == null ? WalPlacement.EXPRESS_STORES : brokers;
+        if (size < WalPlacement.EXPRESS_STORES || isSecure) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "--wal replicated needs at least three brokers: "
+                            + (isSecure ? "omit --secure" : "specify --brokers 3") + ", or use --wal s3");
+        }
+        return size;
     }
 
     /** The local cluster of the data directory. Creates and formats the nodes that do not exist yet. */

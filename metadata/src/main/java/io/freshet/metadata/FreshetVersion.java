@@ -96,6 +96,9 @@ public final class FreshetVersion {
     /** WAL replicas on brokers that are not voters, replicas that announce their shutdown, and third copies on demand. */
     public static final short BROKER_REPLICAS = TAGGED_FIELDS;
 
+    /** {@code wal.lane=replicated} on topics, for which earlier releases would use the broker's default WAL. */
+    public static final short REPLICATED_NAME = TAGGED_FIELDS;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, TAGGED_FIELDS);
 

@@ -38,7 +38,12 @@ public record WalLanes(
     public static final String BLOCK = "block";
 
     public static final String S3 = "s3";
+
+    /** The lane of the express WAL and of the replicated WAL. A broker runs at most one of them. */
     public static final String EXPRESS = "express";
+
+    /** What settings call the lane {@link #EXPRESS} when its stores are the disks of nodes. Never the name of a lane. */
+    public static final String REPLICATED = "replicated";
 
     public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED, NOT_LATE, false);
 
@@ -86,14 +91,24 @@ public record WalLanes(
         return lateSinceMs != NOT_LATE;
     }
 
-    /** Whether any broker can take over a WAL of this lane. */
+    /** The lane that a value of {@code wal.lane} or {@code wal.lanes} selects. */
+    public static String selectedBy(String setting) {
+        return setting.equals(REPLICATED) ? EXPRESS : setting;
+    }
+
+    /** The value by which users select {@code lane} on a broker that runs the replicated WAL, or one that does not. */
+    public static String setting(String lane, boolean isReplicated) {
+        return isReplicated && lane.equals(EXPRESS) ? REPLICATED : lane;
+    }
+
+    /** Whether any broker can take over a WAL of this lane, or of the one that this setting selects. */
     public static boolean isShared(@Nullable String lane) {
-        return S3.equals(lane) || EXPRESS.equals(lane);
+        return lane != null && (lane.equals(S3) || selectedBy(lane).equals(EXPRESS));
     }
 
     /** The lane that a broker with the lanes {@code names}, at least one, uses for a topic whose {@code wal.lane} is {@code named}. */
     public static String effective(List<String> names, @Nullable String named) {
-        return named != null && names.contains(named) ? named : names.get(0);
+        return named != null && names.contains(selectedBy(named)) ? selectedBy(named) : names.get(0);
     }
 
     /** Whether the block lane may hold records that no object holds. */

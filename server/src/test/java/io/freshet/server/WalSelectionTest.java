@@ -47,7 +47,7 @@ class WalSelectionTest {
             express | 3 | wal.lane=block wal.path=/wal                                      | block,s3         |
             express | 3 | wal.lanes=block                                                   | block            |
             express | 3 | wal.lanes=block,s3,express                                        | express,block,s3 |
-            express | 3 | wal.lanes=block,s3                                                | s3,block         | its wal.lanes omits express
+            express | 3 | wal.lanes=block,s3                                                | s3,block         | its wal.lanes omits replicated
             express | 3 | wal.path=/wal                                                     | express,s3       | it ignores wal.path
             express | 3 | wal.takeover.path=/wals/{broker}                                  | express,s3       | it ignores wal.takeover.path
             express | 3 | wal.express.uris=s3://a,s3://b,s3://c                             | express,s3       |

@@ -2,6 +2,7 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.config.TopicDefaults;
+import io.freshet.broker.config.WalKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,9 +128,9 @@ public final class BrokerConfigs {
         return TopicDefaults.of(List.of(dynamicValues(from), dynamicDefaults(from), staticConfigs));
     }
 
-    /** The WAL lane of topics that name none. */
+    /** The {@code wal.lane} of topics that set none. */
     String defaultLane() {
-        return values.getString(TopicLanes.NAME);
+        return WalKeys.setting(values.getString(TopicLanes.NAME), staticConfigs);
     }
 
     boolean isAutoCreateEnabled() {

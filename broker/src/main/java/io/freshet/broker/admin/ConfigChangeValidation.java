@@ -76,6 +76,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
     @Override
     public void validateLevel(ConfigResource resource, Map<String, String> values, short level) {
         if (resource.type() == ConfigResource.Type.TOPIC) {
+            TopicLanes.checkLevel(values, level);
             InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validateLevel(values, level));
         }
     }
@@ -116,7 +117,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
             ConfigResource resource, Map<String, String> newConfigs, Map<String, String> existingConfigs) {
         validateTopicName(resource.name());
         Map<String, String> given = withoutNulls(newConfigs, "topic");
-        TopicLanes.check(given, TopicLanes.of(node, image.get()));
+        TopicLanes.check(given, existingConfigs, node, image.get());
         InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validate(node, resource.name(), given, existingConfigs));
         LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given), staticTopicDefaults, false);
     }

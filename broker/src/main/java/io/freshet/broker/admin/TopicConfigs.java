@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.metadata.WalLanes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -35,9 +36,9 @@ public final class TopicConfigs implements Function<String, LogConfig> {
 
     /** The WAL lane that the topic names, or the broker's default. Not for the hot path. */
     public String lane(String topic) {
-        return broker.image()
+        return WalLanes.selectedBy(broker.image()
                 .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .getProperty(TopicLanes.NAME, broker.defaultLane());
+                .getProperty(TopicLanes.NAME, broker.defaultLane()));
     }
 
     /** What was parsed of one image; an image is immutable and its identity changes with its content. */

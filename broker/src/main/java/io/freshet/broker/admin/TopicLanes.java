@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.config.ExpressKeys;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.TopicDefaults;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.common.FreshetException;
 import io.freshet.metadata.DefaultWal;
+import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.WalLanes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,9 +44,9 @@ final class TopicLanes {
     }
 
     /** The lanes that topics can select under a controller with this configuration. */
-    static List<String> of(AbstractConfig values, ConfigurationsImage image) {
+    private static List<String> of(AbstractConfig values, ConfigurationsImage image) {
         return Stream.concat(
-                        values.getList(WalKeys.WAL_LANES).stream(),
+                        WalKeys.lanes(values).stream(),
                         DefaultWal.of(image)
                                 .filter(recorded -> WalKeys.overriding(recorded, values.originals())
                                         .isEmpty())
@@ -52,13 +56,37 @@ final class TopicLanes {
                 .toList();
     }
 
-    /** Throws InvalidConfigurationException if {@code configs} name a lane that is not among {@code lanes}. */
-    static void check(Map<String, String> configs, List<String> lanes) {
+    /** Throws InvalidConfigurationException if {@code configs} select a WAL that the controller {@code node} does not know. */
+    static void check(
+            Map<String, String> configs, Map<String, String> existing, AbstractConfig node, ConfigurationsImage image) {
         String lane = configs.get(NAME);
-        if (lane != null && !lanes.contains(lane)) {
+        if (lane == null) {
+            return;
+        }
+        List<String> lanes = of(node, image);
+        List<String> settings = lanes.stream()
+                .map(known -> WalKeys.setting(known, node.originals()))
+                .toList();
+        if (lane.equals(WalKeys.REPLICATED) && settings.contains(WalKeys.EXPRESS) && !lane.equals(existing.get(NAME))) {
+            throw new InvalidConfigurationException("This cluster runs the express WAL (" + ExpressKeys.URIS
+                    + ") instead of the replicated WAL. Set " + NAME + " to one of " + settings);
+        }
+        if (!lanes.contains(WalLanes.selectedBy(lane))) {
             throw new InvalidConfigurationException("Unknown WAL lane '" + lane + "': " + NAME + " must be one of "
-                    + lanes + ", the " + WalKeys.WAL_LANES
+                    + settings + ", the " + WalKeys.WAL_LANES
                     + " of the active controller. Set the same lanes on all brokers and controllers");
+        }
+    }
+
+    /** Throws InvalidConfigurationException if nodes of a cluster at this level may not understand the lane in {@code configs}. */
+    static void checkLevel(Map<String, String> configs, short level) {
+        if (WalKeys.REPLICATED.equals(configs.get(NAME))) {
+            try {
+                FreshetVersion.require(level, FreshetVersion.REPLICATED_NAME, NAME + "=replicated on a topic");
+            } catch (FreshetException e) {
+                throw new InvalidConfigurationException(
+                        e.getMessage() + ". Until then, " + NAME + "=express selects the same WAL", e);
+            }
         }
     }
 

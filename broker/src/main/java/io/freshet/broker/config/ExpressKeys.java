@@ -39,8 +39,8 @@ public final class ExpressKeys {
                         HIGH,
                         "The three stores of the express WAL, one in each availability zone, as comma-separated URIs"
                                 + " with the syntax of storage.uri. A write is acknowledged when two of them hold"
-                                + " it. If empty, the stores are the disks of three voters (the replicated WAL), and of the other"
-                                + " wal.express keys only the capacity applies.")
+                                + " it. A broker with this key cannot run the replicated WAL. If empty, express selects the replicated"
+                                + " WAL, and of the other wal.express keys only the capacity applies.")
                 .define(
                         CAPACITY_BYTES,
                         LONG,

@@ -40,7 +40,7 @@ final class MemoryDefaults {
             long upload = number(all, FreshetKeys.STORAGE_UPLOAD_BYTES, bytes / 32);
             long wal = number(all, FreshetKeys.WAL_CAPACITY_BYTES, Math.max(bytes / 8, 2 * upload));
             long s3Wal = number(all, WalKeys.WAL_S3_CAPACITY_BYTES, Math.max(bytes * 3 / 32, upload));
-            long express = number(all, ExpressKeys.CAPACITY_BYTES, 0);
+            long express = number(all, WalKeys.capacityKey(WalKeys.EXPRESS, all), 0);
             all.putIfAbsent(FreshetKeys.STORAGE_UPLOAD_BYTES, Long.toString(upload));
             all.putIfAbsent(FreshetKeys.WAL_CAPACITY_BYTES, Long.toString(wal));
             all.put(FreshetKeys.CACHE_TAIL_BYTES, Long.toString(Math.max(bytes / 4, wal + s3Wal + express + upload)));

@@ -58,9 +58,9 @@ final class ScaledDefaults {
         for (String lane : wal.lanes()) {
             boolean isBlock = lane.equals(WalKeys.BLOCK);
             spare -= isBlock ? wal.blockCapacityBytes() : wal.capacityBytes(lane);
-            // The voters hold the replicated WALs of all brokers, and may be smaller than this one.
+            // Other nodes hold the replicated WAL, and may be smaller than this one.
             boolean isReplicated = lane.equals(WalKeys.EXPRESS) && wal.isReplicated();
-            if (!isBlock && !isReplicated && !all.containsKey(capacityKey(lane))) {
+            if (!isBlock && !isReplicated && !all.containsKey(WalKeys.capacityKey(lane, all))) {
                 growing.add(lane);
             }
         }
@@ -76,7 +76,7 @@ final class ScaledDefaults {
         for (String lane : growing) {
             raise(
                     all,
-                    capacityKey(lane),
+                    WalKeys.capacityKey(lane, all),
                     Math.min(MAX_SLOT_WAL_BYTES, wal.capacityBytes(lane) + spare / growing.size()));
         }
         return all;
@@ -92,10 +92,6 @@ final class ScaledDefaults {
             directory = directory.getParentFile();
         }
         return directory == null ? 0 : directory.getUsableSpace() / 4;
-    }
-
-    private static String capacityKey(String lane) {
-        return lane.equals(WalKeys.S3) ? WalKeys.WAL_S3_CAPACITY_BYTES : ExpressKeys.CAPACITY_BYTES;
     }
 
     private static void raise(Map<String, String> values, String key, long value) {

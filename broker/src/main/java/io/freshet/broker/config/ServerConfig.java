@@ -364,8 +364,9 @@ public final class ServerConfig {
     /** The same node with another default WAL. Unless the lanes are configured, the S3 WAL runs beside it. */
     public ServerConfig withDefaultLane(String lane) {
         Map<String, String> all = new HashMap<>(values);
-        all.put(WalKeys.WAL_LANE, lane);
-        all.putIfAbsent(WalKeys.WAL_LANES, lane.equals(WalKeys.S3) ? lane : lane + "," + WalKeys.S3);
+        String setting = wal.setting(lane);
+        all.put(WalKeys.WAL_LANE, setting);
+        all.putIfAbsent(WalKeys.WAL_LANES, lane.equals(WalKeys.S3) ? setting : setting + "," + WalKeys.S3);
         return new ServerConfig(all, renewable, secondPorts);
     }
 

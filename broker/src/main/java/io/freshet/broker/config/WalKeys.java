@@ -13,11 +13,13 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.freshet.metadata.DefaultWal;
+import io.freshet.metadata.WalLanes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
@@ -30,6 +32,9 @@ public final class WalKeys {
     /** Name of the lane on three stores, two of which acknowledge each write. */
     public static final String EXPRESS = "express";
 
+    /** Selects the lane {@link #EXPRESS} with the disks of nodes as its stores. */
+    public static final String REPLICATED = WalLanes.REPLICATED;
+
     static final List<String> LANES = List.of(BLOCK, S3, EXPRESS);
 
     public static final String WAL_LANES = "wal.lanes";
@@ -37,9 +42,9 @@ public final class WalKeys {
     public static final String WAL_LANE = "wal.lane";
 
     public static final String WAL_LANE_DOC =
-            "The write-ahead log (WAL) to which the topic's records are written before they are acknowledged: block"
-                    + " (a local file or raw device), s3 (the object store; no local disk is required) or express (the disks of three"
-                    + " voters, or the stores in wal.express.uris). A change"
+            "The write-ahead log (WAL) to which the topic's records are written before they are acknowledged: replicated"
+                    + " (the disks of several nodes), s3 (the object store; no local disk is required), block (a local file or raw"
+                    + " device) or express (the stores in wal.express.uris; without them, the same as replicated). A change"
                     + " takes effect immediately, without interrupting clients.";
 
     public static final String WAL_TAKEOVER_PATH = "wal.takeover.path";
@@ -47,6 +52,8 @@ public final class WalKeys {
     public static final String TAKEOVER_BROKER = "{broker}";
 
     public static final String WAL_BLOCK_ABANDON = "wal.block.abandon";
+
+    public static final String WAL_REPLICATED_CAPACITY_BYTES = "wal.replicated.capacity.bytes";
 
     public static final String WAL_S3_URI = "wal.s3.uri";
     public static final String WAL_S3_PACING = "wal.s3.pacing";
@@ -86,14 +93,42 @@ public final class WalKeys {
                 : set(configured, WAL_LANE, WAL_LANES);
     }
 
+    /** The value of {@code wal.lane} that selects {@code lane} on a node with this configuration. */
+    public static String setting(String lane, Map<String, ?> configured) {
+        return WalLanes.setting(lane, set(configured, ExpressKeys.URIS).isEmpty());
+    }
+
+    /** The key that determines the capacity of {@code lane} on a node with this configuration. */
+    public static String capacityKey(String lane, Map<String, ?> configured) {
+        return switch (setting(lane, configured)) {
+            case BLOCK -> FreshetKeys.WAL_CAPACITY_BYTES;
+            case S3 -> WAL_S3_CAPACITY_BYTES;
+            case EXPRESS -> ExpressKeys.CAPACITY_BYTES;
+            default ->
+                configured.containsKey(ExpressKeys.CAPACITY_BYTES)
+                                && !configured.containsKey(WAL_REPLICATED_CAPACITY_BYTES)
+                        ? ExpressKeys.CAPACITY_BYTES
+                        : WAL_REPLICATED_CAPACITY_BYTES;
+        };
+    }
+
+    /** The lanes that {@code wal.lanes} selects, without duplicates. */
+    public static List<String> lanes(AbstractConfig values) {
+        return values.getList(WAL_LANES).stream()
+                .map(WalLanes::selectedBy)
+                .distinct()
+                .toList();
+    }
+
     /** Derives {@code wal.lane} or {@code wal.lanes} from the other one, if its own default would contradict it. */
     static Map<String, String> completed(Map<String, String> configured) {
         Map<String, String> all = new HashMap<>(configured);
         List<String> lanes = List.of(all.getOrDefault(WAL_LANES, BLOCK).strip().split("\\s*,\\s*", -1));
-        if (!lanes.contains(BLOCK) && LANES.contains(lanes.get(0))) {
+        String lane = all.getOrDefault(WAL_LANE, "").strip();
+        if (!lanes.contains(BLOCK) && LANES.contains(WalLanes.selectedBy(lanes.get(0)))) {
             all.putIfAbsent(WAL_LANE, lanes.get(0));
-        } else if (all.getOrDefault(WAL_LANE, "").strip().equals(EXPRESS)) {
-            all.putIfAbsent(WAL_LANES, EXPRESS + "," + S3);
+        } else if (WalLanes.selectedBy(lane).equals(EXPRESS)) {
+            all.putIfAbsent(WAL_LANES, lane + "," + S3);
         }
         return all;
     }
@@ -105,20 +140,29 @@ public final class WalKeys {
                         WAL_LANES,
                         LIST,
                         List.of(BLOCK, S3),
-                        ConfigDef.ValidList.in(BLOCK, S3, EXPRESS),
+                        ConfigDef.ValidList.in(REPLICATED, S3, BLOCK, EXPRESS),
                         HIGH,
-                        "The write-ahead logs (WALs) that this broker runs: any of block, s3 and express. A WAL that is not"
+                        "The write-ahead logs (WALs) that this broker runs: any of s3, block, and either replicated or express. A WAL that is not"
                                 + " listed is still opened while it may contain records from an earlier run, but no"
-                                + " topic writes to it. With wal.lane=express, the default is express,s3. A cluster that was created with several nodes has another default; see wal.lane.")
+                                + " topic writes to it. With wal.lane=replicated or express, the default is that WAL and s3. A cluster that was created with several nodes has another default; see wal.lane.")
                 .define(
                         WAL_LANE,
                         STRING,
                         BLOCK,
-                        ValidString.in(BLOCK, S3, EXPRESS),
+                        ValidString.in(REPLICATED, S3, BLOCK, EXPRESS),
                         HIGH,
                         "The default WAL for topics that do not set the topic configuration wal.lane. In a cluster that was created with three or more voters,"
-                                + " the default is express with wal.lanes=express,s3, and in other clusters of several nodes it is s3. That applies from"
-                                + " release 0.5.0 on. If wal.lanes omits the default, another lane of that list is used.");
+                                + " the default is replicated with wal.lanes=replicated,s3, and in other clusters of several nodes it is s3. That applies from"
+                                + " release 0.5.0 on. If wal.lanes omits the default, another lane of that list is used. Without wal.express.uris, express means replicated.");
+        definition.define(
+                WAL_REPLICATED_CAPACITY_BYTES,
+                LONG,
+                256L * MIB,
+                atLeast(8 * MIB),
+                MEDIUM,
+                "Appends to the replicated WAL wait when it holds this many bytes that have not yet been uploaded to"
+                        + " data objects. If not set, wal.express.capacity.bytes applies, or the default is reduced to fit in"
+                        + " cache.tail.bytes together with the other WALs.");
         definition.define(
                 WAL_TAKEOVER_PATH,
                 STRING,
@@ -179,7 +223,7 @@ public final class WalKeys {
                         640L * MIB,
                         atLeast(MIN_PARTITION_BYTES),
                         LOW,
-                        "The maximum bytes of one partition on the S3 or express WAL that have not yet been uploaded,"
+                        "The maximum bytes of one partition on the replicated, S3 or express WAL that have not yet been uploaded,"
                                 + " including 512 for each batch. Keep it below 80% of cache.tail.bytes of the smallest broker, which"
                                 + " could otherwise not take over the partition. If not set, it is reduced to 80% of this broker's"
                                 + " cache.tail.bytes, but not below a configured capacity of these WALs.")
@@ -256,7 +300,7 @@ public final class WalKeys {
                         24 * 3_600_000L,
                         atLeast(1000),
                         LOW,
-                        "How long the fence object of a stopped broker's S3 or express WAL is retained, in milliseconds. Must"
+                        "How long the fence object of a stopped broker's replicated, S3 or express WAL is retained, in milliseconds. Must"
                                 + " be longer than any request can remain in flight.");
     }
 }

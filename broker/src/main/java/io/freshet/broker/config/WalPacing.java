@@ -20,7 +20,7 @@ public record WalPacing(Batching batching, Flight flight) {
     static WalPacing of(KafkaSettings kafka, String lane, List<String> uris, long capacityBytes) {
         if (lane.equals(WalKeys.EXPRESS)
                 && uris.isEmpty()
-                && kafka.getList(WalKeys.WAL_LANES).contains(lane)) {
+                && WalKeys.lanes(kafka).contains(lane)) {
             return new WalPacing(Batching.IMMEDIATE, Flight.IMMEDIATE);
         }
         boolean isFast = lane.equals(WalKeys.EXPRESS) || isS3Fast(kafka, uris);
@@ -29,7 +29,7 @@ public record WalPacing(Batching batching, Flight flight) {
         Keys keys = new Keys(kafka, "wal." + lane + ".");
         int minAgeMs = keys.get("batch.age.min.ms", batching.minAgeMs()).intValue();
         int maxAgeMs = keys.get("batch.age.max.ms", batching.maxAgeMs()).intValue();
-        if (minAgeMs > maxAgeMs && kafka.getList(WalKeys.WAL_LANES).contains(lane)) {
+        if (minAgeMs > maxAgeMs && WalKeys.lanes(kafka).contains(lane)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     keys.prefix + "batch.age.min.ms=" + minAgeMs + " exceeds " + keys.prefix + "batch.age.max.ms="

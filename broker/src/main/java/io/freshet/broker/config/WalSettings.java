@@ -3,19 +3,19 @@ package io.freshet.broker.config;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.metadata.WalLanes;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
  * The configured WAL lanes.
  *
- * @param lanes their names, without duplicates
+ * @param lanes their names, without duplicates. The replicated WAL is in the lane {@link WalKeys#EXPRESS}
  * @param defaultLane the lane of topics that specify none; one of {@code lanes}
  * @param blockCapacityBytes size of the block WAL
  * @param s3CapacityBytes capacity of the S3 WAL. The enabled WALs together fit into the tail cache
- * @param expressCapacityBytes the same for the express WAL
+ * @param expressCapacityBytes the same for the replicated or express WAL
  * @param discarded the block WALs that the operator discards, as {@code <id>:<generation>}
  */
 public record WalSettings(
@@ -34,13 +34,15 @@ public record WalSettings(
      * @param isProvisional whether the cluster's default may still replace the lanes, so that a block WAL need not fit yet
      */
     static WalSettings of(KafkaSettings kafka, String storageUri, boolean isProvisional) {
-        List<String> lanes = List.copyOf(new LinkedHashSet<>(kafka.getList(WalKeys.WAL_LANES)));
-        String defaultLane = kafka.getString(WalKeys.WAL_LANE);
+        requireOneWalPerLane(kafka);
+        List<String> lanes = WalKeys.lanes(kafka);
+        String defaultLane = WalLanes.selectedBy(kafka.getString(WalKeys.WAL_LANE));
         if (!lanes.contains(defaultLane)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    WalKeys.WAL_LANE + "=" + defaultLane + " is not listed in " + WalKeys.WAL_LANES + "="
-                            + String.join(",", lanes)
+                    WalKeys.WAL_LANE + "=" + kafka.getString(WalKeys.WAL_LANE) + " is not listed in "
+                            + WalKeys.WAL_LANES + "="
+                            + String.join(",", kafka.getList(WalKeys.WAL_LANES))
                             + ". Use a lane that this broker runs, or add the lane to the list.");
         }
         long blockBytes = kafka.getLong(FreshetKeys.WAL_CAPACITY_BYTES);
@@ -48,7 +50,8 @@ public record WalSettings(
                 - kafka.getLong(FreshetKeys.STORAGE_UPLOAD_BYTES)
                 - (lanes.contains(WalKeys.BLOCK) ? blockBytes : 0);
         Claim s3 = Claim.of(kafka, WalKeys.WAL_S3_CAPACITY_BYTES, lanes.contains(WalKeys.S3));
-        Claim express = Claim.of(kafka, ExpressKeys.CAPACITY_BYTES, lanes.contains(WalKeys.EXPRESS));
+        Claim express = Claim.of(
+                kafka, WalKeys.capacityKey(WalKeys.EXPRESS, kafka.originals()), lanes.contains(WalKeys.EXPRESS));
         if (isProvisional && s3.minBytes > room) {
             room += blockBytes;
         }
@@ -66,6 +69,26 @@ public record WalSettings(
                 express.share(room, s3),
                 WalUris.of(kafka, storageUri),
                 Set.copyOf(kafka.getList(WalKeys.WAL_BLOCK_ABANDON)));
+    }
+
+    private static void requireOneWalPerLane(KafkaSettings kafka) {
+        List<String> listed = kafka.getList(WalKeys.WAL_LANES);
+        if (listed.contains(WalKeys.REPLICATED) && listed.contains(WalKeys.EXPRESS)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    WalKeys.WAL_LANES + "=" + String.join(",", listed)
+                            + " lists both replicated and express, but a broker runs only one of them. Remove one.");
+        }
+        boolean isDefault = kafka.getString(WalKeys.WAL_LANE).equals(WalKeys.REPLICATED);
+        if ((isDefault || listed.contains(WalKeys.REPLICATED))
+                && !WalKeys.set(kafka.originals(), ExpressKeys.URIS).isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The WAL settings select the replicated WAL, but " + ExpressKeys.URIS
+                            + " configures the express WAL, and a broker runs only one of them. Remove "
+                            + ExpressKeys.URIS
+                            + ", or replace replicated with express in wal.lane and wal.lanes.");
+        }
     }
 
     /** The room that a WAL needs and the room that it can use; none if it is not opened. */
@@ -92,10 +115,7 @@ public record WalSettings(
         List<String> keys = new ArrayList<>();
         for (String lane : WalKeys.LANES) {
             if (lanes.contains(lane)) {
-                keys.add(
-                        lane.equals(WalKeys.BLOCK)
-                                ? FreshetKeys.WAL_CAPACITY_BYTES
-                                : "wal." + lane + ".capacity.bytes");
+                keys.add(WalKeys.capacityKey(lane, kafka.originals()));
             }
         }
         keys.add(FreshetKeys.STORAGE_UPLOAD_BYTES);
@@ -174,7 +194,17 @@ public record WalSettings(
         return lanes.contains(lane);
     }
 
-    /** Whether the broker runs an express WAL on the disks of voters. */
+    /** The value of {@code wal.lane} that selects {@code lane}, for messages. */
+    public String setting(String lane) {
+        return WalLanes.setting(lane, uris.express().isEmpty());
+    }
+
+    /** Such as {@code replicated WAL}, for messages. */
+    public String describe(String lane) {
+        return (lane.equals(WalKeys.S3) ? "S3" : setting(lane)) + " WAL";
+    }
+
+    /** Whether the broker runs the replicated WAL. */
     public boolean isReplicated() {
         return runs(WalKeys.EXPRESS) && uris.express().isEmpty();
     }

@@ -2,11 +2,14 @@
 package io.freshet.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.fake.ControlFixture;
+import io.freshet.metadata.FreshetVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -241,6 +244,43 @@ class ConfigApisTest {
         assertThat(set(TOPIC, "retention.ms", "1000")).as("beside it").isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "wal.lane", null, OpType.DELETE)).isEqualTo(Errors.NONE);
         assertThat(broker.topicConfigs.lane("events")).isEqualTo("block");
+    }
+
+    @Test
+    void theReplicatedWalIsDescribedAsSetOrByItsName() {
+        try (ControlFixture node = new ControlFixture(Map.of("wal.lanes", "express,s3", "wal.lane", "express"))) {
+            node.cluster.createTopic("events", 1);
+            ConfigDescriptions descriptions = new ConfigDescriptions(node.configs, node.configs.image(), true, false);
+            assertThat(descriptions.topicLane(new Properties()).value()).isEqualTo("replicated");
+            for (String name : List.of("replicated", "express")) {
+                node.call(new IncrementalAlterConfigsRequest.Builder(
+                                Map.of(
+                                        TOPIC,
+                                        List.of(new AlterConfigOp(new ConfigEntry("wal.lane", name), OpType.SET))),
+                                false)
+                        .build((short) 1));
+                assertThat(descriptions
+                                .topicLane(node.configs.image().configProperties(TOPIC))
+                                .value())
+                        .isEqualTo(name);
+                assertThat(node.topicConfigs.lane("events")).isEqualTo("express");
+            }
+        }
+    }
+
+    @Test
+    void aTopicSelectsTheReplicatedWalOnlyWhereAllNodesKnowAndRunIt() {
+        Map<String, String> replicated = Map.of("wal.lane", "replicated");
+        ConfigChangeValidation express = ConfigChangeValidation.of(new AbstractConfig(
+                ControlFixture.DEFINITION,
+                Map.of("wal.lanes", "express,s3", "wal.express.uris", "s3://a,s3://b,s3://c"),
+                false));
+
+        assertThatThrownBy(() -> express.validate(TOPIC, replicated)).hasMessageContaining("one of [express, s3]");
+        express.validate(TOPIC, replicated, replicated);
+        assertThatThrownBy(() -> express.validateLevel(TOPIC, replicated, FreshetVersion.REPLICATED_WAL))
+                .hasMessageContainingAll("freshet.version=7", "wal.lane=express selects the same WAL");
+        express.validateLevel(TOPIC, replicated, FreshetVersion.REPLICATED_NAME);
     }
 
     @Test

@@ -57,6 +57,9 @@ class WalSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "wal.lane|replicated|Remove wal.express.uris, or replace replicated with express",
+                "wal.lanes|replicated,s3|Remove wal.express.uris, or replace replicated with express",
+                "wal.lanes|replicated,express|lists both replicated and express",
                 "wal.express.uris|s3://a,s3://b|lists 2",
                 "wal.express.uris|s3://a,s3://b,s3://a?region=eu-west-1|s3://a more than once",
                 "wal.express.uris|s3://a,s3://b,s3://main/|overlaps the cluster's object store",
@@ -73,6 +76,42 @@ class WalSettingsTest {
         assertThatThrownBy(() -> config(key, value))
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"replicated|replicated,s3", "replicated|express,s3", "express|replicated,s3", "express|express,s3"
+            })
+    void bothNamesSelectTheReplicatedWal(String lane, String lanes) {
+        ServerConfig config = config("wal.express.uris", "", "wal.lane", lane, "wal.lanes", lanes);
+        assertThat(config.wal().isReplicated()).isTrue();
+        assertThat(config.wal().lanes()).containsExactly("express", "s3");
+        assertThat(config.wal().defaultLane()).isEqualTo("express");
+        assertThat(config.wal().pacing(config.kafka(), "express").batching()).isEqualTo(Batching.IMMEDIATE);
+        assertThat(config.kafka().getString("wal.lane")).isEqualTo(lane);
+    }
+
+    @Test
+    void eitherKeyCompletesTheOtherWithTheSameName() {
+        assertThat(WalKeys.completed(Map.of("wal.lane", "replicated"))).containsEntry("wal.lanes", "replicated,s3");
+        assertThat(WalKeys.completed(Map.of("wal.lanes", "replicated,s3"))).containsEntry("wal.lane", "replicated");
+    }
+
+    @Test
+    void theReplicatedCapacityTakesPrecedenceOnlyForTheReplicatedWal() {
+        String own = "wal.replicated.capacity.bytes";
+        String former = "wal.express.capacity.bytes";
+        String uris = "wal.express.uris";
+        assertThat(config(uris, "", former, "" + 16 * MIB).wal().expressCapacityBytes())
+                .isEqualTo(16 * MIB);
+        assertThat(config(uris, "", former, "" + 16 * MIB, own, "" + 32 * MIB)
+                        .wal()
+                        .expressCapacityBytes())
+                .isEqualTo(32 * MIB);
+        assertThat(config(former, "" + 16 * MIB, own, "" + 32 * MIB).wal().expressCapacityBytes())
+                .isEqualTo(16 * MIB);
+        assertThatThrownBy(() -> config(uris, "", own, "" + 250 * MIB)).hasMessageContaining("plus " + own);
     }
 
     @Test

@@ -34,9 +34,9 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         if (config.wal().isReplicated() && !hasVoters) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The express WAL needs exactly three stores, but " + ExpressKeys.URIS
-                            + " is empty and the quorum has one voter. Set it to three comma-separated URIs, or use wal.lanes=s3 and"
-                            + " wal.lane=s3 until you have added two voters.");
+                    "The replicated WAL needs three voters, but the quorum has one voter. Use wal.lanes=s3 and wal.lane=s3 until you have"
+                            + " added two voters. For the express WAL, set " + ExpressKeys.URIS
+                            + " to three comma-separated URIs.");
         }
         exposure(config)
                 .filter(why -> config.wal().isReplicated())
@@ -59,7 +59,8 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
                 && recorded.yieldsToOtherKeys()
                 && config.wal().defaultLane().equals(WalKeys.BLOCK)) {
             String why = "it sets " + String.join(" and ", keys) + " in a cluster that release 0.5.0 created";
-            String selection = settings(lane.equals(WalKeys.S3) ? List.of(lane) : List.of(lane, WalKeys.S3), lane);
+            String selection =
+                    settings(config, lane.equals(WalKeys.S3) ? List.of(lane) : List.of(lane, WalKeys.S3), lane);
             String remedy = obstacle.map(found -> found.remedy + ", then set ").orElse("Set ") + selection;
             return fallback(config.withDefaultLane(WalKeys.BLOCK), lane, why, remedy);
         }
@@ -70,7 +71,11 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         if (!keys.isEmpty() && !lanes.contains(lane)) {
             // Never the block WAL, which is not replicated.
             String other = lanes.contains(WalKeys.S3) ? WalKeys.S3 : WalKeys.EXPRESS;
-            return fallback(config.withDefaultLane(other), lane, "its wal.lanes omits " + lane, "Add it to that list");
+            return fallback(
+                    config.withDefaultLane(other),
+                    lane,
+                    "its wal.lanes omits " + config.wal().setting(lane),
+                    "Add it to that list");
         }
         if (obstacle.isPresent() && lanes.contains(WalKeys.S3)) {
             return fallback(config.withDefaultLane(WalKeys.S3), lane, obstacle.get().why, obstacle.get().remedy);
@@ -90,16 +95,19 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
     }
 
     /** Both keys, because {@code wal.lane} alone may contradict the broker's {@code wal.lanes}, or add a block WAL. */
-    private static String settings(List<String> lanes, String lane) {
-        return "wal.lanes=" + String.join(",", lanes) + " and wal.lane=" + lane;
+    private static String settings(ServerConfig config, List<String> lanes, String lane) {
+        List<String> listed = lanes.stream().map(config.wal()::setting).toList();
+        return "wal.lanes=" + String.join(",", listed) + " and wal.lane="
+                + config.wal().setting(lane);
     }
 
     private static WalSelection fallback(ServerConfig config, String recorded, String why, String remedy) {
         String lane = config.wal().defaultLane();
-        String what = "Broker " + config.nodeId() + " uses the " + name(config, lane) + " instead of the "
-                + name(config, recorded) + ", the cluster's default, because " + why;
-        String advice = remedy + ", and restart the broker. To keep the " + name(config, lane) + ", set "
-                + settings(config.wal().lanes(), lane);
+        String what = "Broker " + config.nodeId() + " uses the " + config.wal().describe(lane) + " instead of the "
+                + config.wal().describe(recorded) + ", the cluster's default, because " + why;
+        String advice =
+                remedy + ", and restart the broker. To keep the " + config.wal().describe(lane) + ", set "
+                        + settings(config, config.wal().lanes(), lane);
         return new WalSelection(config, Optional.of(new WalNotice(what, advice)));
     }
 
@@ -114,19 +122,11 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
             return Optional.empty();
         }
         String what = "Broker " + config.nodeId() + " uses the "
-                + name(config, config.wal().defaultLane()) + ", so it ignores " + String.join(" and ", keys)
-                + ", which only the " + name(config, lane) + " uses";
+                + config.wal().describe(config.wal().defaultLane()) + ", so it ignores " + String.join(" and ", keys)
+                + ", which only the " + config.wal().describe(lane) + " uses";
         String advice = "Remove " + (keys.size() == 1 ? "the key" : "the keys") + ", or set wal.lane=" + lane
                 + ". See docs/get-started/choosing-a-wal.md#configuration";
         return Optional.of(new WalNotice(what, advice));
-    }
-
-    private static String name(ServerConfig config, String lane) {
-        return switch (lane) {
-            case WalKeys.BLOCK -> "block WAL";
-            case WalKeys.S3 -> "S3 WAL";
-            default -> config.wal().uris().express().isEmpty() ? "replicated WAL" : "express WAL";
-        };
     }
 
     /** Kafka replicates records on the inter-broker listener, so operators may have secured only that one. */
