@@ -72,7 +72,7 @@ step_upgrade() {
   change --set brokers.image=
   settle
   [ "$(of_pods '.spec.containers[0].image')" = localhost/freshet:current ] || fail "a pod still has the previous image"
-  tool kafka-features.sh "$bootstrap" upgrade --feature freshet.version=6 >/dev/null
+  tool kafka-features.sh "$bootstrap" upgrade --feature freshet.version=7 >/dev/null
   await mirrors
   pause "upgrade: controllers, brokers and the feature level" "$since"
 }

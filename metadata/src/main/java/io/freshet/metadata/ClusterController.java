@@ -221,11 +221,7 @@ public interface ClusterController extends StateQueries {
      * {@code brokerEpoch} is not the broker's present registration. May be repeated.
      */
     default CompletableFuture<Void> reportLoads(LoadReport report) {
-        if (!report.nonIdempotentTopics().isEmpty()) {
-            return run(BalanceCommandTypes.REPORT_IDEMPOTENCE_LOADS, report);
-        }
-        return run(
-                report.hasHomes() ? BalanceCommandTypes.REPORT_ZONE_LOADS : BalanceCommandTypes.REPORT_LOADS, report);
+        return run(BalanceCommandTypes.REPORT_LOADS, report);
     }
 
     /** How even the brokers are, what would move next and why, or why nothing does. Changes nothing. */

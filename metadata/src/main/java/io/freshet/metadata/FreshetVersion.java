@@ -87,9 +87,6 @@ public final class FreshetVersion {
     /** A policy plugin that cannot be loaded rejects requests. Earlier releases ignored policies. */
     public static final short REQUIRED_POLICIES = PAGED_INDEXES;
 
-    /** Load reports list the topics that are written without idempotence. */
-    public static final short IDEMPOTENCE_REPORTS = PAGED_INDEXES;
-
     /** Stored records and commands with tagged fields. */
     public static final short TAGGED_FIELDS = 7;
 

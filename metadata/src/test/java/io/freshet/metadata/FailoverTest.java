@@ -333,6 +333,8 @@ class FailoverTest {
                 .hasSize(4)
                 .contains(new Failover.Stay("t", 0, 1));
         long epoch = session(1).brokerEpoch();
+        get(node.controller.noteLanes(
+                1, epoch, WalLanes.of(List.of("block", "s3")).withReplica(true)));
         WalSeal seal = new WalSeal(1, epoch + 1, 3, Map.of(1L, 100L));
         requireKind(ErrorKind.FENCED, node.controller.importWal(1, epoch, seal));
         pass(4500, 2);
@@ -348,6 +350,8 @@ class FailoverTest {
         get(node.controller.importWal(1, epoch, seal));
         await(() -> assertThat(led("t")).isEqualTo(Map.of(2, 4)));
         assertThat(node.node.manifests().walSeal(1, epoch + 1)).contains(seal);
+        assertThat(node.node.manifests().member(1).orElseThrow().lanes())
+                .isEqualTo(WalLanes.of(List.of("s3")).withReplica(true));
         get(node.controller.importWal(1, epoch, seal));
         requireKind(
                 ErrorKind.INVALID, node.controller.importWal(1, epoch, new WalSeal(1, epoch + 2, 3, Map.of(1L, 100L))));

@@ -14,6 +14,8 @@ import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
 import io.freshet.metadata.FreshetVersion.Range;
+import io.freshet.metadata.balance.Load;
+import io.freshet.metadata.balance.LoadReport;
 import io.freshet.metadata.command.CatalogCommandTypes.EntryChange;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -120,6 +122,20 @@ class FreshetVersionTest {
                     .contains("Cannot downgrade freshet.version from 7 to 6", "older versions cannot read");
         }
         assertThatThrownBy(() -> start(previous)).hasMessageContaining("upgrade this node");
+    }
+
+    @Test
+    void loadReportsAreCompleteAtOlderLevels() {
+        TestNode.format(directory);
+        start(new Range(FreshetVersion.SINGLE, FreshetVersion.SCALE)).close();
+        try (TestNode node = start(NEW).register()) {
+            List<Uuid> topics = List.of(node.createTopic("t", 1).topicId());
+            TestNode.get(node.controller.reportLoads(
+                    new LoadReport(TestNode.NODE_ID, node.brokerEpoch, List.of(), Load.NONE, topics)));
+            assertThat(level(node)).isEqualTo(FreshetVersion.SCALE);
+            assertThat(TestNode.get(node.controller.describeBalance()).notes())
+                    .anyMatch(note -> note.contains("idempotence (1 now)"));
+        }
     }
 
     @ParameterizedTest

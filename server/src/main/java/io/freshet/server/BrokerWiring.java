@@ -35,7 +35,6 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.StoreMark;
 import io.freshet.http.ConsoleServer;
 import io.freshet.metadata.DefaultWal;
-import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MetadataNodes;
@@ -375,12 +374,9 @@ final class BrokerWiring {
                 stores.replicas());
     }
 
-    /** Omits what the cluster does not use, or what its controller may not know. */
+    /** Omits what the cluster does not use. */
     private static LoadReport applicable(LoadReport report, SharedServices shared, MetadataImage image) {
-        LoadReport known = FreshetVersion.of(image) < FreshetVersion.IDEMPOTENCE_REPORTS
-                ? report.withNonIdempotentTopics(List.of())
-                : report;
-        return routesByZone(shared, image) ? known : known.withoutHomes();
+        return routesByZone(shared, image) ? report : report.withoutHomes();
     }
 
     private static boolean routesByZone(SharedServices shared, MetadataImage image) {

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.metadata.ClusterController.BrokerSpec;
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataFormat.Voter;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.WalLanes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -22,6 +26,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
@@ -125,6 +130,30 @@ class ControllerMembershipIT {
                             () -> assertThat(broker.node.image().cluster().controllers())
                                     .containsOnlyKeys(1));
         }
+    }
+
+    @Test
+    void aBrokerThatOffersAReplicaIsUnregisteredWhileNoBrokerRuns() throws Exception {
+        start(1, Map.of());
+        WalLanes offer = WalLanes.of(List.of(WalLanes.S3)).withReplica(true);
+        try (ObservingBroker broker =
+                new ObservingBroker(controllers.directory(2), 2, controllers.clusterId, controllers.bootstrap())) {
+            Controllers.get(broker.node.ready());
+            Controllers.get(broker.node
+                    .controller()
+                    .registerBroker(new BrokerSpec(2, Uuid.randomUuid(), List.of(), null, offer)));
+            assertThat(broker.node.manifests().member(2).map(MemberState::lanes))
+                    .contains(offer);
+        }
+        QuorumNode controller = controllers.node(1);
+        await().atMost(Controllers.TIMEOUT).until(() -> {
+            controllers.clock.jump(1_000);
+            return controller.manifests().member(2).orElseThrow().isLapsed();
+        });
+        try (Admin admin = admin(1)) {
+            admin.unregisterBroker(2).all().get(30, TimeUnit.SECONDS);
+        }
+        assertThat(controller.image().cluster().brokers()).isEmpty();
     }
 
     private static void change(Admin admin, String key, String value) throws Exception {

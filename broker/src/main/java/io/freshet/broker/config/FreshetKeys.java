@@ -333,8 +333,8 @@ public final class FreshetKeys {
                     atLeast(-1),
                     MEDIUM,
                     "The time after which the active controller unregisters a broker whose session has expired, in"
-                            + " milliseconds, provided that the broker leads no partition and its WALs hold no records that"
-                            + " are still needed. Set it on all controllers. If -1, brokers stay registered.")
+                            + " milliseconds, provided that the broker leads no partition, and that neither its WALs nor its WAL"
+                            + " replicas hold records that are still needed. Set it on all controllers. If -1, brokers stay registered.")
             .define(
                     BROKER_SESSION_REVOCATION_ENABLE,
                     BOOLEAN,

@@ -20,23 +20,24 @@ public final class BalanceCommandTypes {
     private static final long REPORT_WITHIN_MS = 3_000;
     private static final long DESCRIBE_WITHIN_MS = 10_000;
 
-    public static final CommandType<LoadReport, Done> REPORT_LOADS = CommandType.doing(
-                    28, "reportLoads", MirrorWait.NONE, reports(false))
+    /** Without home zones and topics. Only brokers of release 0.5.0 send it. */
+    public static final CommandType<LoadReport, Done> REPORT_PLAIN_LOADS = CommandType.doing(
+                    28, "reportPlainLoads", MirrorWait.NONE, reports(false))
             .repeatable()
             .notLogged()
             .within(REPORT_WITHIN_MS);
 
-    /** With home zones, which controllers know from {@code freshet.version} 4. */
+    /** Without topics. Only brokers of release 0.5.0 send it. */
     public static final CommandType<LoadReport, Done> REPORT_ZONE_LOADS = CommandType.doing(
                     31, "reportZoneLoads", MirrorWait.NONE, reports(true))
             .repeatable()
             .notLogged()
             .within(REPORT_WITHIN_MS);
 
-    /** With home zones and the topics that are written without idempotence, which controllers know from {@code freshet.version} 6. */
-    public static final CommandType<LoadReport, Done> REPORT_IDEMPOTENCE_LOADS = CommandType.doing(
+    /** Controllers accept it from release 0.5.0 on, at every feature level. A new field needs a new version of this command. */
+    public static final CommandType<LoadReport, Done> REPORT_LOADS = CommandType.doing(
                     32,
-                    "reportIdempotenceLoads",
+                    "reportLoads",
                     MirrorWait.NONE,
                     Codec.of(BalanceCommandTypes::writeIdempotenceReport, BalanceCommandTypes::readIdempotenceReport))
             .repeatable()
@@ -54,7 +55,7 @@ public final class BalanceCommandTypes {
             .within(DESCRIBE_WITHIN_MS);
 
     public static final List<CommandType<?, ?>> ALL =
-            List.of(REPORT_LOADS, REPORT_ZONE_LOADS, REPORT_IDEMPOTENCE_LOADS, DESCRIBE_BALANCE);
+            List.of(REPORT_PLAIN_LOADS, REPORT_ZONE_LOADS, REPORT_LOADS, DESCRIBE_BALANCE);
 
     private BalanceCommandTypes() {}
 

@@ -2,6 +2,7 @@
 package io.freshet.metadata.control;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.state.ClusterState;
@@ -97,6 +98,12 @@ final class AbsentBrokers {
                 || members.pendingReassignments().stream()
                         .anyMatch(reassignment -> reassignment.targetBrokerId() == brokerId)
                 || state.manifests().wals().wals().stream()
-                        .anyMatch(wal -> wal.brokerId() == brokerId && !(wal.isSealed() && wal.isFreed()));
+                        .anyMatch(wal -> !wal.isFreed() && (wal.brokerId() == brokerId || hasReplicaOn(wal, brokerId)));
+    }
+
+    /** The replica of an unregistered broker counts as lost, which only an operator may decide. */
+    private static boolean hasReplicaOn(WalState wal, int brokerId) {
+        return wal.placement().stores().stream()
+                .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == brokerId);
     }
 }

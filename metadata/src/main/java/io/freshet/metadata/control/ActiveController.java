@@ -216,13 +216,13 @@ public final class ActiveController implements ClusterController {
                                 state, noted.source().brokerId(), noted.source().brokerEpoch(), noted.lanes()))
                 .settle(MemberCommandTypes.UNREGISTER_BROKER, MemberCommands::unregister)
                 .handleAsync(
-                        BalanceCommandTypes.REPORT_LOADS,
+                        BalanceCommandTypes.REPORT_PLAIN_LOADS,
                         report -> balancer.report(report).thenApply(nothing -> Done.DONE))
                 .handleAsync(
                         BalanceCommandTypes.REPORT_ZONE_LOADS,
                         report -> balancer.report(report).thenApply(nothing -> Done.DONE))
                 .handleAsync(
-                        BalanceCommandTypes.REPORT_IDEMPOTENCE_LOADS,
+                        BalanceCommandTypes.REPORT_LOADS,
                         report -> balancer.report(report).thenApply(nothing -> Done.DONE))
                 .handleAsync(BalanceCommandTypes.DESCRIBE_BALANCE, nothing -> balancer.describe());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.undo;
 
+import io.freshet.metadata.TaggedFields;
 import io.freshet.metadata.record.UndoRecord;
 import io.freshet.metadata.undo.UndoEntry.Closing;
 import io.freshet.metadata.undo.UndoEntry.Defaults;
@@ -92,7 +93,7 @@ public final class UndoCodec {
                 writeSizes(out, lowered.heldBytes());
             }
         } else if (entry instanceof UndoEntry.Purged purged) {
-            out.writeLong(purged.atMs()).writeInt(0); // the number of tagged fields
+            TaggedFields.NONE.write(out.writeLong(purged.atMs()));
         } else if (entry instanceof Defaults defaults) {
             writeLimits(out, defaults.limits());
         } else {

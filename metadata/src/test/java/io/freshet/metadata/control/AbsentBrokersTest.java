@@ -4,7 +4,10 @@ package io.freshet.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
+import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;
@@ -225,6 +228,29 @@ class AbsentBrokersTest implements Clock {
         assertThat(registered()).containsExactly(1, 2, 3);
 
         commit(controller.trimWal(3, epoch, 4));
+        pass(FORGET_MS);
+        assertThat(registered()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aBrokerStaysWhileAWalReliesOnItsReplica() {
+        start();
+        long epoch = join(2, "express");
+        List.of(3, 4, 5).forEach(id -> join(id, "s3"));
+        WalPlacement placement = new WalPlacement(
+                1, List.of(WalStore.replica(3, "a"), WalStore.replica(4, "b"), WalStore.replica(5, "")));
+        long walEpoch = WalEpochs.express(epoch);
+        commit(controller.placeWal(2, walEpoch, placement));
+        running.keySet().retainAll(Set.of(1, 2));
+        pass(2 * FORGET_MS);
+        assertThat(registered()).containsExactly(1, 2, 3, 4);
+
+        commit(controller.unregisterBroker(4));
+        commit(controller.sealWal(new WalSeal(2, walEpoch, 4, Map.of())));
+        pass(FORGET_MS);
+        assertThat(registered()).containsExactly(1, 2, 3);
+
+        commit(controller.trimWal(2, walEpoch, 4));
         pass(FORGET_MS);
         assertThat(registered()).containsExactly(1, 2);
     }

@@ -436,7 +436,7 @@ final class CommandSamples extends DrawnValues {
     private List<Sample<?, ?>> balance() {
         return List.of(
                 new Sample<>(
-                        BalanceCommandTypes.REPORT_LOADS,
+                        BalanceCommandTypes.REPORT_PLAIN_LOADS,
                         new LoadReport(
                                 random.nextInt(),
                                 random.nextLong(),
@@ -449,7 +449,7 @@ final class CommandSamples extends DrawnValues {
                                 1, 2, List.of(new PartitionLoad(uuid(), 5, load(), new HomeZone("a", true))), load()),
                         Done.DONE),
                 new Sample<>(
-                        BalanceCommandTypes.REPORT_IDEMPOTENCE_LOADS,
+                        BalanceCommandTypes.REPORT_LOADS,
                         new LoadReport(
                                 1,
                                 2,
