@@ -89,12 +89,12 @@ groups:
           summary: "The replicated or express WAL of {{ $labels.instance }} cannot acknowledge writes"
           description: Fewer than two of its stores accept slots. Restore access to them, and writes resume automatically. See docs/operations/wals.md.
       - alert: FreshetWalDisksSaturated
-        expr: freshet_wal_replicas_saturated > 1
+        expr: avg_over_time(freshet_wal_replica_limited[5m]) > 0.5
         for: 5m
         labels: {severity: warning, check: wal_disks}
         annotations:
-          summary: "The voters' disks limit the replicated WAL of {{ $labels.instance }}"
-          description: freshet status lists the busiest topics. Set wal.lane=s3 on them, or give the voters faster disks. More brokers do not help.
+          summary: "The disk of {{ $labels.instance }} lacks {{ $labels.resource }} for the replicated WAL"
+          description: Give the node a faster volume. For more throughput, you can also add brokers with disks, or set wal.lane=s3 on the topics that freshet status lists. See docs/operations/sizing.md.
       - alert: FreshetWritersHeldBack
         expr: freshet_storage_overloaded > 0
         for: 1m

@@ -114,7 +114,7 @@ public final class MetadataWiring {
     private final BooleanSupplier rejoins;
     private final ConfigFaults faults = new ConfigFaults();
 
-    private Optional<Replica> replica = Optional.empty();
+    private volatile Optional<LocalReplica> replica = Optional.empty();
     private Supplier<List<String>> replicaProblems = List::of;
     private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
@@ -206,7 +206,13 @@ public final class MetadataWiring {
                 new VoterLocator(config.nodeId(), quorum, node, voter -> disks().responds(voter), runtime.clock());
         disks = new DiskQueries(
                 node,
-                () -> new LowDisks.Report(space.low(), allFaults(), voters.differences(), hasQuotaCallback),
+                () -> new LowDisks.Report(
+                        space.low(),
+                        allFaults(),
+                        voters.differences(),
+                        hasQuotaCallback,
+                        config.kafka().rack().orElse(""),
+                        replica.flatMap(local -> local.load().shortage()).orElse(null)),
                 peers,
                 runtime.scheduler());
         opened.add(
@@ -258,7 +264,8 @@ public final class MetadataWiring {
 
     /** Opens no connection until one is needed. */
     VoterReplicas replicas(QuorumNode node) {
-        return new VoterReplicas(config.nodeId(), node, replica, this::controllers, runtime.clock());
+        return new VoterReplicas(
+                config.nodeId(), node, replica.map(Replica.class::cast), this::controllers, runtime.clock());
     }
 
     /** Returns why a launched controller is not ready. */

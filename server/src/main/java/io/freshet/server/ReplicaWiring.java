@@ -6,6 +6,7 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.protocol.KafkaServerConfig;
+import io.freshet.server.health.ReplicaMeters;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.ReplicaDirectory;
@@ -52,6 +53,7 @@ record ReplicaWiring(LocalReplica replica, ExecutorService thread) {
                 runtime.scheduler().scheduleRepeatedly(ReplicaTrimmer.PERIOD_MS, trimmer)::cancel);
         Gauge.builder("freshet.wal.replica.disk.bytes", replica, LocalReplica::diskBytes)
                 .register(runtime.meters());
+        ReplicaMeters.register(replica.load(), runtime.meters());
         return replica;
     }
 

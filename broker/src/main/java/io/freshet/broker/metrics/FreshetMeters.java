@@ -88,8 +88,11 @@ public final class FreshetMeters {
                         """),
                 MetricGroup.of("Express WAL", """
                         freshet_wal_express_stores_available | | Stores that receive copies of slots: 3 normally, and at least 2 for writes to succeed
-                        freshet_wal_replicas_saturated | | Stores of the replicated WAL whose disks limit its throughput
+                        freshet_wal_replicas_saturated | | Stores of the replicated WAL whose disks lack IOPS or throughput
                         freshet_wal_replica_disk_bytes | | Disk space that this voter uses for the replicated WAL
+                        freshet_wal_replica_limited | resource | 1 while the disk of this node's WAL replica lacks iops or throughput
+                        freshet_wal_replica_sync_seconds | | Time that this node's WAL replica takes to write and sync a group of slots
+                        freshet_wal_replica_written_bytes_total | | Slot bytes that this node's WAL replica has synced
                         freshet_wal_express_used | | Bytes in slots that are still needed
                         freshet_wal_express_pending | | Bytes that are not durable yet
                         freshet_wal_express_inflight | | Slots with a PUT in flight

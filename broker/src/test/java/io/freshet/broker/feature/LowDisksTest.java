@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class LowDisksTest {
     @Test
     void aQuotaCallbackOnlyOnAControllerIsAFault() {
-        LowDisks.Report with = new LowDisks.Report(List.of(), List.of(), List.of(), true);
-        LowDisks.Report without = new LowDisks.Report(List.of(), List.of(), List.of(), false);
+        LowDisks.Report with = new LowDisks.Report(List.of(), List.of(), List.of(), true, "", null);
+        LowDisks.Report without = new LowDisks.Report(List.of(), List.of(), List.of(), false, "", null);
         assertThat(with.comparedWith(without).faults())
                 .singleElement()
                 .asString()

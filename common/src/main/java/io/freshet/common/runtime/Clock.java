@@ -9,6 +9,11 @@ public interface Clock {
     /** Nanoseconds on a monotonic clock with an arbitrary origin. */
     long nanoTime();
 
+    /** How long the calling thread has waited for a core in total; 0 if that is unknown. Too slow for the hot path. */
+    default long threadCpuWaitNs() {
+        return 0;
+    }
+
     /** The operating system's clocks. */
     static Clock system() {
         return SystemClock.INSTANCE;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.common.runtime;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 enum SystemClock implements Clock {
     INSTANCE;
 
@@ -12,5 +16,15 @@ enum SystemClock implements Clock {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long threadCpuWaitNs() {
+        try {
+            return Long.parseLong(
+                    Files.readString(Path.of("/proc/thread-self/schedstat")).split(" ", -1)[1]);
+        } catch (IOException | RuntimeException e) {
+            return 0; // only Linux has the file
+        }
     }
 }

@@ -101,7 +101,7 @@ public final class ReplicaWarning {
                                 topic.name(),
                                 "Topic " + topic.name() + " has replication factor " + factor
                                         + " and min.insync.replicas=" + minInSync
-                                        + ", but the replicated WAL writes to three disks and waits for two",
+                                        + ", but the replicated WAL waits for two of three disks, so it tolerates only one failure, also with more voters or brokers",
                                 "For the durability of the object store, set wal.lane=s3 on the topic. Otherwise, use at most 3 replicas and min.insync.replicas=2"));
             }
         }

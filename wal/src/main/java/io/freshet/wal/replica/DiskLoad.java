@@ -1,36 +1,132 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.replica;
 
+import io.freshet.common.runtime.Clock;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a disk limits the throughput. With group commit, even a light load keeps a disk busy, so only the time of large or slow
- * groups counts. Used by one thread at a time.
+ * Measures the syncs of a replica, and detects a disk that lacks IOPS or throughput. With group commit, even a light load keeps a healthy
+ * disk busy, and owners avoid a slow one for seconds at a time. So the evidence is not the utilization, but syncs that are slow and follow
+ * each other without a pause. Only the replica's thread calls {@link #synced}; any thread may read.
  */
-final class DiskLoad {
-    private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LARGE_BYTES = 256 << 10;
-    private static final double SATURATED_SHARE = 0.7;
+public final class DiskLoad {
+    private static final long MIN_WINDOW_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A window is extended until it has enough syncs, or reaches this length. */
+    private static final long MAX_WINDOW_NS = TimeUnit.SECONDS.toNanos(60);
 
-    private long sinceNs;
-    private long busyNs;
-    private boolean isSaturated;
+    private static final int ENOUGH_SYNCS = 20;
+    private static final long ENOUGH_SYNC_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Cloud volumes count up to this much as one operation. */
+    private static final long OPERATION_BYTES = 256 << 10;
 
-    DiskLoad(long nowNs) {
-        sinceNs = nowNs;
-    }
+    private final Clock clock;
+    private final AtomicLong syncs = new AtomicLong();
+    private final AtomicLong syncNs = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
 
-    void written(long sizeBytes, long tookNs) {
-        busyNs += sizeBytes >= LARGE_BYTES || tookNs >= SLOW_NS ? tookNs : 0;
-    }
+    private @Nullable Window window;
+    private long previousEndNs;
+    private boolean wasLimited;
+    private volatile @Nullable Finding finding;
 
-    boolean isSaturated(long nowNs) {
-        if (nowNs - sinceNs >= WINDOW_NS) {
-            isSaturated = busyNs >= SATURATED_SHARE * (nowNs - sinceNs);
-            sinceNs = nowNs;
-            busyNs = 0;
+    private record Finding(DiskShortage shortage, long atNs) {}
+
+    private static final class Window {
+        private final long startNs;
+        private final long startCpuWaitNs;
+        private int syncs;
+        private long syncNs;
+        private long stalledNs;
+        // The syncs that began right after the previous one.
+        private int queued;
+        private int queuedSlow;
+        private long queuedNs;
+        private long queuedBytes;
+
+        Window(long startNs, long startCpuWaitNs) {
+            this.startNs = startNs;
+            this.startCpuWaitNs = startCpuWaitNs;
         }
-        return isSaturated;
+    }
+
+    DiskLoad(Clock clock) {
+        this.clock = clock;
+        this.previousEndNs = clock.nanoTime();
+    }
+
+    /** Records a group whose write and sync have just ended. */
+    void synced(long sizeBytes, long tookNs) {
+        syncs.incrementAndGet();
+        syncNs.addAndGet(tookNs);
+        writtenBytes.addAndGet(sizeBytes);
+        long nowNs = clock.nanoTime();
+        long pauseNs = nowNs - tookNs - previousEndNs;
+        previousEndNs = nowNs;
+        if (window == null || pauseNs >= MAX_WINDOW_NS) {
+            window = new Window(nowNs - tookNs, clock.threadCpuWaitNs());
+            wasLimited = false;
+        }
+        Window open = window;
+        open.syncs++;
+        open.syncNs += tookNs;
+        open.stalledNs += tookNs >= STALL_NS ? tookNs : 0;
+        if (pauseNs <= tookNs / 2) {
+            open.queued++;
+            open.queuedSlow += tookNs >= SLOW_NS || sizeBytes >= LocalReplica.MAX_GROUP_BYTES ? 1 : 0;
+            open.queuedNs += tookNs;
+            open.queuedBytes += sizeBytes;
+        }
+        boolean isEnough = open.syncs >= ENOUGH_SYNCS || open.syncNs >= ENOUGH_SYNC_NS;
+        if (nowNs - open.startNs >= (isEnough ? MIN_WINDOW_NS : MAX_WINDOW_NS)) {
+            Window next = new Window(nowNs, clock.threadCpuWaitNs());
+            boolean isLimited = isEnough && isLimited(open, next);
+            // A single window may have met a short disturbance.
+            finding = isLimited && wasLimited ? new Finding(shortage(open), nowNs) : null;
+            wasLimited = isLimited;
+            window = next;
+        }
+    }
+
+    private static boolean isLimited(Window ended, Window next) {
+        // A thread that waits for a core measures slow syncs on any disk.
+        if (ended.queued == 0 || next.startCpuWaitNs - ended.startCpuWaitNs >= ended.syncNs / 2) {
+            return false;
+        }
+        boolean areMostSlow = 3 * ended.queued >= ended.syncs && 3 * ended.queuedSlow >= 2 * ended.queued;
+        // Some limits let a burst of syncs pass, and then stall one.
+        return areMostSlow || ended.stalledNs >= 0.7 * (next.startNs - ended.startNs);
+    }
+
+    private static DiskShortage shortage(Window ended) {
+        long syncBytes = ended.queuedBytes / ended.queued;
+        return new DiskShortage(
+                syncBytes >= OPERATION_BYTES ? DiskShortage.Resource.THROUGHPUT : DiskShortage.Resource.IOPS,
+                TimeUnit.NANOSECONDS.toMicros(ended.queuedNs / ended.queued),
+                syncBytes);
+    }
+
+    /** Present until the disk keeps up again, or has had too few writes to judge for a minute. */
+    public Optional<DiskShortage> shortage() {
+        return Optional.ofNullable(finding)
+                .filter(found -> clock.nanoTime() - found.atNs < MAX_WINDOW_NS)
+                .map(Finding::shortage);
+    }
+
+    public long syncs() {
+        return syncs.get();
+    }
+
+    /** The total time of all writes and their syncs. */
+    public long syncNs() {
+        return syncNs.get();
+    }
+
+    public long writtenBytes() {
+        return writtenBytes.get();
     }
 }

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalReplica implements Replica {
     public static final int FILE_BYTES = 16 << 20;
+    static final int MAX_GROUP_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
-    private static final int MAX_GROUP_BYTES = 4 << 20;
     /** What a request counts besides its body, so that their number is bounded too. */
     private static final int REQUEST_BYTES = 4096;
 
@@ -66,7 +66,7 @@ public final class LocalReplica implements Replica {
     public LocalReplica(Parts parts) {
         this.parts = parts;
         this.tasks = new SerialTasks(parts.executor);
-        this.load = new DiskLoad(parts.clock.nanoTime());
+        this.load = new DiskLoad(parts.clock);
         tasks.setRound(this::commit);
     }
 
@@ -89,7 +89,7 @@ public final class LocalReplica implements Replica {
                 failure = null;
                 LOG.info("The WAL replica {} accepts writes again", parts.disk);
             }
-            return new Status(open().mark(), parts.rack, load.isSaturated(parts.clock.nanoTime()), isLeaving);
+            return new Status(open().mark(), parts.rack, load.shortage().isPresent(), isLeaving);
         });
     }
 
@@ -180,7 +180,7 @@ public final class LocalReplica implements Replica {
         try {
             long startNs = parts.clock.nanoTime();
             open().append(group);
-            load.written(groupBytes, parts.clock.nanoTime() - startNs);
+            load.synced(groupBytes, parts.clock.nanoTime() - startNs);
             waiting.forEach(result -> result.complete(null));
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             FreshetException cause = failed(e);
@@ -217,6 +217,10 @@ public final class LocalReplica implements Replica {
 
     public boolean hasFailed() {
         return failure != null;
+    }
+
+    public DiskLoad load() {
+        return load;
     }
 
     /** The approximate size of its files. */

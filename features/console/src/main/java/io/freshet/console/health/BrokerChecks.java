@@ -124,7 +124,7 @@ final class BrokerChecks {
 
     CompletableFuture<List<Problem>> problems() {
         List<Problem> problems = new ArrayList<>(meters.problems());
-        if (problems.stream().anyMatch(problem -> problem.check().equals(MeterChecks.WAL_DISKS))) {
+        if (meters.isLimitedByDisks()) {
             problems.addAll(busiest.problems(
                     topicsOnReplicatedWal(), context.config().wal().runs(WalKeys.S3)));
         }

@@ -54,7 +54,7 @@ final class BusiestTopics {
 
     private static Problem problem(String topic, boolean hasS3Wal) {
         return Problem.note(
-                        MeterChecks.WAL_DISKS,
+                        DiskShortages.CHECK,
                         topic,
                         "Topic " + topic + " is among the busiest on the saturated replicated WAL",
                         (hasS3Wal ? "Run" : "Add s3 to wal.lanes on all nodes, and run")

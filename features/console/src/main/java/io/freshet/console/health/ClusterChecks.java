@@ -15,6 +15,7 @@ import io.freshet.tables.api.TableProblems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,13 +143,28 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 .ofTopic();
     }
 
-    CompletableFuture<List<Problem>> quorum() {
-        return new QuorumStatus(status.quorum())
-                .quorum()
-                .thenApply(quorum -> quorum.leaderId() < 0
-                        ? List.of(noLeader())
-                        : voters(
-                                quorum, metadata.image().cluster().controllers().keySet()));
+    /** @param controllers the reports of the dedicated controllers */
+    CompletableFuture<List<Problem>> quorum(CompletableFuture<Map<Integer, LowDisks.Report>> controllers) {
+        return new QuorumStatus(status.quorum()).quorum().thenCombine(controllers, (quorum, reports) -> {
+            if (quorum.leaderId() < 0) {
+                return List.of(noLeader());
+            }
+            List<Problem> problems = new ArrayList<>(
+                    voters(quorum, metadata.image().cluster().controllers().keySet()));
+            problems.addAll(RackChecks.voters(quorum.voters(), racks(reports)));
+            return problems;
+        });
+    }
+
+    /** The racks of the running nodes that have one. */
+    Map<Integer, String> racks(Map<Integer, LowDisks.Report> controllers) {
+        Map<Integer, String> racks = new HashMap<>();
+        controllers.forEach((id, report) -> racks.put(id, report.rack()));
+        metadata.image().cluster().brokers().values().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> racks.put(broker.id(), broker.rack().orElse("")));
+        racks.values().removeIf(String::isEmpty);
+        return racks;
     }
 
     /** @param controllers the registered ones */
@@ -182,16 +198,16 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
         return problems;
     }
 
-    CompletableFuture<List<Problem>> controllerDisks() {
-        return status.disks()
-                .ofControllers()
-                .thenApply(reports -> reports.entrySet().stream()
-                        .flatMap(node -> ofNode(node.getKey(), node.getValue()).stream())
-                        .toList());
+    static List<Problem> ofNodes(Map<Integer, LowDisks.Report> reports) {
+        return reports.entrySet().stream()
+                .flatMap(node -> ofNode(node.getKey(), node.getValue()).stream())
+                .toList();
     }
 
     static List<Problem> ofNode(int nodeId, LowDisks.Report report) {
         List<Problem> problems = new ArrayList<>(disks(report.low()));
+        Optional.ofNullable(report.shortage())
+                .ifPresent(shortage -> problems.add(DiskShortages.problem(nodeId, shortage)));
         report.faults()
                 .forEach(fault -> problems.add(Problem.bad(
                         "configuration",

@@ -3,6 +3,7 @@ package io.freshet.console.health;
 
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.LowDisks;
 import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers.Responses;
 import io.freshet.common.runtime.Clock;
@@ -48,6 +49,8 @@ public final class ClusterHealth implements AutoCloseable {
     private final EventLog events;
     private final BrokerChecks broker;
     private final ClusterChecks cluster;
+    private final RackChecks racks;
+    private final LowDisks disks;
     private final String backupUrl;
     private final MultiGauge gauge;
     private final List<Cancellable> timers;
@@ -66,6 +69,10 @@ public final class ClusterHealth implements AutoCloseable {
         this.broker = new BrokerChecks(context, status);
         this.cluster = new ClusterChecks(
                 context.metadata(), status, events, context.services().clock());
+        this.racks = new RackChecks(() -> RackChecks.Layout.of(
+                context.storage().walStores().replicas().nodes(),
+                context.metadata().manifests().wals()));
+        this.disks = status.disks();
         this.backupUrl = context.config().kafka().getString(BackupCheck.URL_CONFIG);
         this.gauge = MultiGauge.builder("freshet.health.problem")
                 .register(context.services().meters());
@@ -131,12 +138,18 @@ public final class ClusterHealth implements AutoCloseable {
 
     private CompletableFuture<List<Problem>> check() {
         Map<Integer, Integer> led = led(context.metadata().image());
+        CompletableFuture<Map<Integer, LowDisks.Report>> controllers = disks.ofControllers();
         List<CompletableFuture<List<Problem>>> parts = List.of(
                 CompletableFuture.completedFuture(cluster.brokers(led)),
                 CompletableFuture.completedFuture(cluster.tables()),
                 CompletableFuture.completedFuture(cluster.replicas()),
-                ofController(cluster.quorum()),
-                cluster.controllerDisks(),
+                ofController(cluster.quorum(controllers)),
+                controllers.thenApply(ClusterChecks::ofNodes),
+                controllers.thenApplyAsync(
+                        reports -> racks.replicas(
+                                cluster.racks(reports),
+                                context.services().clock().nanoTime()),
+                        executor),
                 ofController(cluster.mirror()),
                 ofController(cluster.balance(led)),
                 context.cluster()
@@ -151,7 +164,8 @@ public final class ClusterHealth implements AutoCloseable {
                         .flatMap(part -> part.getNow(List.of()).stream())
                         .distinct()
                         .sorted(Comparator.comparing(Problem::level))
-                        .toList());
+                        .toList())
+                .thenApply(DiskShortages::withoutUselessAdvice);
     }
 
     /** A check without a result must not count as passed. */
@@ -178,6 +192,7 @@ public final class ClusterHealth implements AutoCloseable {
 
     private void watch() {
         broker.sample();
+        racks.sample(context.services().clock().nanoTime());
         boolean isWatcher = context.metadata().image().cluster().brokers().values().stream()
                 .noneMatch(other ->
                         !other.fenced() && other.id() < context.config().nodeId());

@@ -25,17 +25,7 @@ final class MeterChecks {
      */
     record Limit(String check, String level, String gauge, double max, String tag, String what, String advice) {}
 
-    static final String WAL_DISKS = "wal_disks";
-
     static final List<Limit> LIMITS = List.of(
-            new Limit(
-                    WAL_DISKS,
-                    NOTE,
-                    "freshet.wal.replicas.saturated",
-                    1,
-                    "",
-                    "The voters' disks limit the replicated WAL of broker %s: %s of its 3 stores are saturated",
-                    "Move the busiest topics to the S3 WAL, or give the voters faster disks. More brokers do not help"),
             new Limit(
                     "damage",
                     BAD,
@@ -197,6 +187,11 @@ final class MeterChecks {
             counts.put(String.valueOf(counter.getId().getTag("topic")), counter.count());
         }
         return counts;
+    }
+
+    /** Whether the replicated WAL has too few fast disks to avoid the slow ones. */
+    boolean isLimitedByDisks() {
+        return meters.find("freshet.wal.replicas.saturated").gauges().stream().anyMatch(gauge -> gauge.value() > 1);
     }
 
     List<Problem> problems() {

@@ -64,8 +64,8 @@ class MeterChecksTest {
     void oneSaturatedDiskDoesNotLimitTheReplicatedWal() {
         AtomicInteger saturated = new AtomicInteger(1);
         Gauge.builder("freshet.wal.replicas.saturated", saturated::get).register(meters);
-        assertThat(checks.problems()).isEmpty();
+        assertThat(checks.isLimitedByDisks()).isFalse();
         saturated.set(2);
-        assertThat(checks.problems()).extracting(Problem::check).containsExactly("wal_disks");
+        assertThat(checks.isLimitedByDisks()).isTrue();
     }
 }
