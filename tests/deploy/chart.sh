@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints and renders the Helm chart, and checks that it rejects wrong values. It needs only helm, and runs in CI.
+# Lints and renders the Helm chart, and checks that it rejects wrong values. It needs only helm and Python, and runs in CI.
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
 chart=$root/deploy/helm/freshet
@@ -42,6 +42,55 @@ count 2 'log.dirs=/var/lib/freshet/data\\n.*wal.lane=express\\nwal.lanes=s3,expr
 count 0 'wal.express.uris'
 count 2 'KAFKA_BROKER_RACK'
 render "${express[@]}" --set wal.lane=express,controllers.replicas=1
+
+count 1 'volumeClaimTemplates:'
+count 0 'wal.replica.enable'
+
+# One value selects the replicated WAL on the brokers' own volumes.
+replicated=("${least[@]}" --set wal.lane=replicated)
+output=$(helm lint --strict "$chart" --kube-version 1.34.0 "${replicated[@]}" 2>&1) || fail "$output"
+render "${replicated[@]}" --set brokers.persistence.storageClass=fast
+count 2 'wal.lane=replicated\\nwal.lanes=replicated,s3\\n'
+count 1 'broker.properties: .*wal.replica.enable=true'
+count 2 'volumeClaimTemplates:'
+count 1 'storageClassName: "fast"'
+count 0 'name: data, emptyDir'
+count 2 'KAFKA_BROKER_RACK'
+count 2 '"ephemeral-storage":"1Gi"'
+count 1 '^kind: PodDisruptionBudget'
+has 'operator: In, values: ["controller","broker"]'
+# A starting broker serves its replica before it is ready.
+count 2 'publishNotReadyAddresses: true'
+has '{name: internal, port: 9091, targetPort: internal}'
+has 'INTERNAL://$(POD_NAME).freshet-broker.default.svc.cluster.local:9091'
+render "${replicated[@]}" --set brokers.persistence=null,controllers.zoneSpread=null
+has 'storage: "16Gi"'
+rejects 'at least three controllers' "${replicated[@]}" --set controllers.replicas=1
+rejects 'either the replicated or the express WAL' "${express[@]}" --set wal.lane=replicated
+rejects 'The chart manages wal.replica.enable' "${least[@]}" --set 'config.wal\.replica\.enable=true'
+
+render "${least[@]}"
+count 2 '^kind: PodDisruptionBudget'
+count 1 '"ephemeral-storage":"4Gi"'
+count 0 DoNotSchedule
+render "${least[@]}" --set controllers.zoneSpread=required,brokers.resources.limits.ephemeral-storage=2Gi
+count 1 'zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: Honor, minDomains: 3'
+count 0 '"ephemeral-storage":"4Gi"'
+
+# What the chart looks up in a cluster. The first segment of the path selects one of the clusters of lookups.py.
+exec {api}< <(exec python3 "$here/kubernetes/lookups.py")
+api_pid=$!
+trap 'kill "$api_pid"' EXIT
+read -r -u "$api" port
+server=(--dry-run=server --is-upgrade --disable-openapi-validation --kubeconfig /dev/null --kube-apiserver)
+for cluster in three-zones:1 one-zone:0 no-zones:0 kept-volumes:0 spread-release:1 old-release:0; do
+  render "${least[@]}" "${server[@]}" "http://127.0.0.1:$port/${cluster%:*}"
+  count "${cluster#*:}" 'DoNotSchedule'
+  count "${cluster#*:}" 'freshet.io/zone-spread: required'
+  count 0 minDomains
+done
+count 0 ephemeral-storage
+rejects 'switch-an-existing-release' "${replicated[@]}" "${server[@]}" "http://127.0.0.1:$port/old-release"
 
 azure=abfss://data@account.dfs.core.windows.net
 for store in gs://bucket "$azure"; do

@@ -11,8 +11,8 @@ storage:
 
 # The stores of the WALs use the same credentials as storage.uri.
 wal:
-  # s3 or express: the lane of topics that do not set wal.lane. Without express.uris, express is the replicated WAL,
-  # which is stored on the volumes of three controllers.
+  # s3, replicated or express: the WAL of topics that do not set wal.lane. With replicated, each broker gets a volume.
+  # Without express.uris, express is the replicated WAL on the volumes of the controllers alone.
   lane: s3
   s3:
     # A separate store for the S3 WAL. The default is storage.uri.
@@ -57,12 +57,15 @@ controllers:
   replicas: 3
   # true or accept-loss restores the cluster from the object store after all volumes are lost. Turn it off afterwards.
   restoreFromMirror: false
-  # With the replicated WAL, every record is written to these volumes, so the throughput of one volume limits the cluster.
+  # required puts the controllers in three zones, and leaves them pending otherwise. preferred only tries to. With auto, the
+  # installation lists the nodes, and requires the spread if they all have a zone and cover at least three.
+  zoneSpread: auto
+  # These volumes also hold the replicated WAL, unless brokers with volumes cover three zones. They then need 3,000 IOPS.
   persistence:
     size: 8Gi
     # The default is the cluster's default StorageClass.
     storageClass: ""
-  # The heap and the caches are sized from the memory limit. With the replicated WAL, start with 1 CPU and 2Gi, and set no CPU limit.
+  # The heap and the caches are sized from the memory limit. If controllers hold the replicated WAL, start with 1 CPU and 2Gi, and set no CPU limit.
   resources:
     requests: {cpu: 250m}
     limits: {memory: 1Gi}
@@ -85,7 +88,7 @@ controllers:
   nodeSelector: {}
   tolerations: []
   affinity: {}
-  # The default spreads the pods over zones and nodes where possible.
+  # Replaces zoneSpread, and the preference for different nodes.
   topologySpreadConstraints: []
 
 brokers:
@@ -93,6 +96,11 @@ brokers:
   replicas: 2
   # A complete image reference that replaces `image` for brokers, so that controllers can be upgraded first.
   image: ""
+  # Only with wal.lane: replicated. Choose a class that sustains 3,000 IOPS at this size; see docs/operations/sizing.md.
+  persistence:
+    size: 16Gi
+    storageClass: ""
+  # Unless ephemeral-storage is set here, the brokers of a new release request 4Gi of it, or 1Gi if they have volumes.
   resources:
     requests: {cpu: "1"}
     limits: {memory: 4Gi}
@@ -113,6 +121,7 @@ brokers:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  # The default spreads the pods over zones and nodes where possible.
   topologySpreadConstraints: []
 
 zones:

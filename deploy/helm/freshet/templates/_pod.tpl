@@ -64,9 +64,13 @@ spec:
   {{- end }}
   {{- if not $node.topologySpreadConstraints }}
   topologySpreadConstraints:
-    {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-    - {topologyKey: {{ . }}, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {{ toJson $selector }}}}
+    {{- $zones := "whenUnsatisfiable: ScheduleAnyway" }}
+    {{- if and (not $isBroker) (eq (include "freshet.zoneSpread" $root) "required") }}
+    {{- /* With minDomains, an autoscaler adds nodes in zones that have none. */}}
+    {{- $zones = print "whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: Honor" (ternary ", minDomains: 3" "" (eq (toString $node.zoneSpread) "required")) }}
     {{- end }}
+    - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, {{ $zones }}, labelSelector: {matchLabels: {{ toJson $selector }}}}
+    - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {{ toJson $selector }}}}
   {{- end }}
   {{- with $node.extraInitContainers }}
   initContainers: {{ toJson . }}
@@ -127,7 +131,7 @@ spec:
       startupProbe: {httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
       livenessProbe: {httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
       readinessProbe: {httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 3}
-      resources: {{ $node.resources | default dict | toJson }}
+      resources: {{ include "freshet.resources" . }}
       volumeMounts:
         - {name: data, mountPath: /var/lib/freshet}
         {{- include "freshet.mounts" $root | nindent 8 }}
@@ -146,7 +150,7 @@ spec:
     {{- with $values.storage.existingSecret }}
     - {name: store-secret, secret: {secretName: {{ quote . }}}}
     {{- end }}
-    {{- range ternary (list "tmp" "data") (list "tmp") $isBroker }}
+    {{- range ternary (list "tmp" "data") (list "tmp") (and $isBroker (not (include "freshet.hasBrokerVolumes" $root))) }}
     - {name: {{ . }}, emptyDir: {{ dig "emptyDirs" . dict $node | toJson }}}
     {{- end }}
     {{- range $node.extraVolumes }}

@@ -57,6 +57,10 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
       "controller.quorum.bootstrap.servers" (join "," $voters)
       "controller.listener.names" "CONTROLLER"
       "http.listener" (ternary "https://:8080" ":8080" (not (empty $values.tls.existingSecret))) -}}
+{{- if include "freshet.hasBrokerVolumes" $root -}}
+{{- $_ := set $fixed "wal.lanes" "replicated,s3" -}}
+{{- if eq .role "broker" }}{{ $_ = set $fixed "wal.replica.enable" true }}{{ end -}}
+{{- end -}}
 {{- with $values.wal.s3.uri }}{{ $_ := set $fixed "wal.s3.uri" . }}{{ end -}}
 {{- with $values.wal.express.uris }}{{ $_ := set $fixed "wal.express.uris" (join "," .) }}{{ end -}}
 {{- $settings := include "freshet.sharedSettings" $root | fromJson -}}
@@ -94,7 +98,7 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
 {{- $routing := $values.zones.routing -}}
 {{- $_ = set $fixed "zone.routing" (get (dict "true" "on" "false" "off") (toString $routing) | default $routing) -}}
 
-{{- $reserved := concat (keys $fixed) (list "node.id" "broker.id" "broker.rack" "advertised.listeners" "controller.quorum.voters" "log.dir" "wal.s3.uri" "wal.express.uris") -}}
+{{- $reserved := concat (keys $fixed) (list "node.id" "broker.id" "broker.rack" "advertised.listeners" "controller.quorum.voters" "log.dir" "wal.s3.uri" "wal.express.uris" "wal.replica.enable") -}}
 {{- range list $values.config (get $values (print .role "s")).config -}}
 {{- range $key, $value := . -}}
 {{- if has $key $reserved -}}

@@ -20,4 +20,9 @@ spec:
       freshet.io/pool: {{ .name }}
   template:
     {{- include "freshet.pod" (dict "root" $ "role" "broker" "pool" .) | nindent 4 }}
+  {{- if include "freshet.hasBrokerVolumes" $ }}
+  volumeClaimTemplates:
+    {{- /* "helm upgrade --reuse-values" omits the defaults of values that the previous chart lacked. */}}
+    {{- include "freshet.claims" (merge (dict) ($.Values.brokers.persistence | default dict) (dict "size" "16Gi")) | nindent 4 }}
+  {{- end }}
 {{- end }}

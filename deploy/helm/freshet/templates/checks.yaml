@@ -10,6 +10,12 @@
 {{- if and (eq .lane "express") (not .express.uris) (lt (int $.Values.controllers.replicas) 3) }}
 {{- fail "wal.lane=express requires wal.express.uris, or at least three controllers for the replicated WAL." }}
 {{- end }}
+{{- if and (eq .lane "replicated") .express.uris }}
+{{- fail "A cluster runs either the replicated or the express WAL. Remove wal.express.uris, or set wal.lane to s3 or express." }}
+{{- end }}
+{{- if and (eq .lane "replicated") (lt (int $.Values.controllers.replicas) 3) }}
+{{- fail "wal.lane=replicated requires at least three controllers." }}
+{{- end }}
 {{- $stores := compact (concat (list $.Values.storage.uri .s3.uri) .express.uris) }}
 {{- if ne (len $stores) (len (uniq $stores)) }}
 {{- fail "storage.uri, wal.s3.uri and wal.express.uris must all be different stores." }}
@@ -40,6 +46,14 @@
 {{- $voters := dig "metadata" "annotations" "freshet.io/voters" "" . }}
 {{- if and $voters (ne $voters (toString $.Values.controllers.replicas)) }}
 {{- fail (printf "The chart cannot change the number of voters. Set controllers.replicas back to %s." $voters) }}
+{{- end }}
+{{- end }}
+
+{{- range $pool := rest $names }}
+{{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $pool }}
+{{- if ne (empty .spec.volumeClaimTemplates) (empty (include "freshet.hasBrokerVolumes" $)) }}
+{{- fail (printf "wal.lane=%s adds or removes the brokers' volumes, which Kubernetes does not allow for the existing StatefulSet %s. Follow docs/guides/kubernetes.md#switch-an-existing-release." $.Values.wal.lane $pool) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -8,6 +8,7 @@ metadata:
     {{- include "freshet.labels" $ | nindent 4 }}
   annotations:
     freshet.io/voters: {{ quote .Values.controllers.replicas }}
+    freshet.io/zone-spread: {{ include "freshet.zoneSpread" . }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ int .Values.controllers.replicas }}
@@ -20,12 +21,4 @@ spec:
   template:
     {{- include "freshet.pod" (dict "root" . "role" "controller" "pool" (dict "name" $name "zone" "" "firstId" 0)) | nindent 4 }}
   volumeClaimTemplates:
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata: {name: data}
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: {{ quote .Values.controllers.persistence.size }}}}
-        {{- with .Values.controllers.persistence.storageClass }}
-        storageClassName: {{ quote . }}
-        {{- end }}
+    {{- include "freshet.claims" .Values.controllers.persistence | nindent 4 }}
