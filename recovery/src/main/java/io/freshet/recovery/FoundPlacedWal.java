@@ -4,7 +4,7 @@ package io.freshet.recovery;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.inspect.Finding.Kind;
-import io.freshet.wal.s3.WalExtent;
+import io.freshet.wal.slot.WalExtent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

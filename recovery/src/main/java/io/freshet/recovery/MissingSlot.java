@@ -5,8 +5,8 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.storage.format.SlotObjects;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
-import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotName;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 

@@ -14,7 +14,7 @@ import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
 import io.freshet.storage.inspect.ObjectBytes;
-import io.freshet.wal.s3.SlotFormat.EncodedSlot;
+import io.freshet.wal.slot.SlotFormat.EncodedSlot;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.time.Duration;

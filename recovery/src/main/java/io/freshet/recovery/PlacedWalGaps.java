@@ -7,7 +7,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.format.SegmentTrailer;
-import io.freshet.wal.s3.WalExtent;
+import io.freshet.wal.slot.WalExtent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

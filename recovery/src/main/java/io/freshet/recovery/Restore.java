@@ -11,7 +11,7 @@ import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.metadata.mirror.QuorumRestore;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
-import io.freshet.wal.s3.WalNotes;
+import io.freshet.wal.slot.WalNotes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -10,7 +10,7 @@ import io.freshet.recovery.repair.LostRecords;
 import io.freshet.recovery.repair.OffsetRange;
 import io.freshet.server.inspect.StorageResponses;
 import io.freshet.server.inspect.StorageResponses.StoreCopies;
-import io.freshet.wal.s3.WalExtent;
+import io.freshet.wal.slot.WalExtent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

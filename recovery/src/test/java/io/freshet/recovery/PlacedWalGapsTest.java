@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.wal.s3.WalNotes;
+import io.freshet.wal.slot.WalNotes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

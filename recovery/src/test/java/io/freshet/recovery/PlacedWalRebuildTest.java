@@ -8,7 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.storage.inspect.Finding;
-import io.freshet.wal.s3.WalNotes;
+import io.freshet.wal.slot.WalNotes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

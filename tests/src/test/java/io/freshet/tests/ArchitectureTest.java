@@ -26,7 +26,7 @@ import io.freshet.http.Route;
 import io.freshet.http.WebRoutes;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.driver.StoreDriver;
-import io.freshet.wal.s3.WalExtent;
+import io.freshet.wal.slot.WalExtent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,8 +11,8 @@ import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.freshet.wal.s3.S3WalConfig.Batching;
-import io.freshet.wal.s3.S3WalConfig.Flight;
+import io.freshet.wal.slot.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Flight;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** The keys of the express WAL. */

@@ -4,8 +4,8 @@ package io.freshet.broker.config;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ObjectStores;
-import io.freshet.wal.s3.S3WalConfig.Batching;
-import io.freshet.wal.s3.S3WalConfig.Flight;
+import io.freshet.wal.slot.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Flight;
 import java.util.List;
 
 /** When the S3 WAL or the express WAL writes a slot, and how many it writes concurrently. */

@@ -4,7 +4,7 @@ package io.freshet.broker.feature;
 import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.protocol.ConnectedClient;
 import io.freshet.protocol.RequestHandler;
-import io.freshet.wal.s3.StoreStatus;
+import io.freshet.wal.slot.StoreStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.freshet.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.wal.s3.S3WalConfig.Flight;
+import io.freshet.wal.slot.S3WalConfig.Flight;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package io.freshet.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.freshet.broker.config.WalKeys;
 import io.freshet.cli.check.CheckReport.Estimate;
 import io.freshet.cli.check.CheckReport.Latency;
 import io.freshet.objectstore.ListPrices;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.ConnectedClient;
 import io.freshet.storage.CachedRange;
-import io.freshet.wal.s3.StoreStatus;
+import io.freshet.wal.slot.StoreStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;

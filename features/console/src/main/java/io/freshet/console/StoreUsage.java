@@ -3,7 +3,7 @@ package io.freshet.console;
 
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStores;
-import io.freshet.wal.s3.StoreStatus;
+import io.freshet.wal.slot.StoreStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

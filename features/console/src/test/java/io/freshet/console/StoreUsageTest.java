@@ -3,7 +3,7 @@ package io.freshet.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.wal.s3.StoreStatus;
+import io.freshet.wal.slot.StoreStatus;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.freshet.broker.undo.UndoReport;
 import io.freshet.common.runtime.Threads;
 import io.freshet.http.WebResponse;
 import io.freshet.metadata.MetadataNode;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

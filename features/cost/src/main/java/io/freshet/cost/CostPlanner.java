@@ -7,7 +7,7 @@ import static io.freshet.cost.Workload.REMOTE_SHARE;
 import io.freshet.cost.CostPlan.Bill;
 import io.freshet.cost.CostPlan.Setup;
 import io.freshet.objectstore.ListPrices;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import static io.freshet.common.stream.WalPlacement.EXPRESS_STORES;
 import static io.freshet.cost.Costs.GB;
 
 import io.freshet.wal.s3.S3Wal;
-import io.freshet.wal.s3.S3WalConfig;
+import io.freshet.wal.slot.S3WalConfig;
 import org.jspecify.annotations.Nullable;
 
 /**

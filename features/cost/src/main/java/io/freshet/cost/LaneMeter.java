@@ -4,7 +4,7 @@ package io.freshet.cost;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreAddress;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;

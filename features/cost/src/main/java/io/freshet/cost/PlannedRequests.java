@@ -4,7 +4,7 @@ package io.freshet.cost;
 import static io.freshet.common.stream.WalPlacement.EXPRESS_STORES;
 
 import io.freshet.wal.s3.S3Wal;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 
 /** The billed requests per second of one broker with the default settings, predicted from the bytes that are produced to it. */
 record PlannedRequests(double writes, double reads) {

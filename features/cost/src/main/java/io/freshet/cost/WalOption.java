@@ -2,7 +2,7 @@
 package io.freshet.cost;
 
 import io.freshet.broker.config.WalKeys;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

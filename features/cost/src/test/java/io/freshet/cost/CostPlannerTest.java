@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.cost.CostPlan.Bill;
 import io.freshet.cost.CostPlan.Setup;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

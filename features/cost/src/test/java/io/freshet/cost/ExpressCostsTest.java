@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.freshet.cost.BrokerUsage.TopicUsage;
 import io.freshet.cost.CostReport.Saving;
 import io.freshet.cost.CostReport.WalStoreCost;
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Objects;

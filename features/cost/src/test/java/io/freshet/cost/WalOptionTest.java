@@ -3,7 +3,7 @@ package io.freshet.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.wal.s3.S3WalConfig.Batching;
+import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

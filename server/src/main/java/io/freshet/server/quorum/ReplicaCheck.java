@@ -10,7 +10,7 @@ import io.freshet.server.inspect.StorageResponses;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaSlots;
 import io.freshet.wal.replica.Replicas;
-import io.freshet.wal.s3.SlotFormat;
+import io.freshet.wal.slot.SlotFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.SegmentCheckpoint.EpochStart;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog.RecoveryVisitor;
-import io.freshet.wal.s3.SlotFormat;
+import io.freshet.wal.slot.SlotFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.storage.format.ObjectParts;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.format.SlotObjects.SlotKind;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
 import java.util.Optional;
 
 /** The expected contents of an object according to its key. */

@@ -3,8 +3,8 @@ package io.freshet.storage.reclaim;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
-import io.freshet.wal.s3.StoreMarks;
-import io.freshet.wal.s3.WalStoreOwner;
+import io.freshet.wal.express.StoreMarks;
+import io.freshet.wal.express.WalStoreOwner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

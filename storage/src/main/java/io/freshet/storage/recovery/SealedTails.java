@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.StreamState;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.storage.tail.RecoveredRecord;
 import io.freshet.storage.tail.StreamTail;
 import io.freshet.storage.tail.StreamTails.Opening;
@@ -76,6 +77,13 @@ public final class SealedTails {
     /** End of what sealed WALs hold of the stream; −1 if they hold nothing of it. */
     public static long endOffset(Optional<SealedWals> wals, long streamId) {
         return wals.map(all -> end(all.holding(streamId, 0))).orElse(-1L);
+    }
+
+    /** Whether a WAL with three stores has records of the stream. Its owner may have taken one of their two copies with it. */
+    public boolean mayHaveOneCopy(StreamState state) {
+        return wals.isPresent()
+                && wals.get().holding(state.streamId(), state.endOffset()).stream()
+                        .anyMatch(holding -> WalEpochs.isExpress(holding.brokerEpoch()));
     }
 
     private static long end(List<Holding> holdings) {

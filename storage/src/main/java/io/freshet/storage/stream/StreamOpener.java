@@ -64,9 +64,14 @@ public final class StreamOpener {
                         forget(tail, state);
                         return loadOnce(streamId, leaderEpoch, source);
                     }
-                    return parts.sealed()
-                            .fill(state, discarded, opening)
-                            .thenApply(filled -> activated(leaderEpoch, source, opening, openedEnd, checkpoint));
+                    boolean isExposed = parts.sealed().mayHaveOneCopy(state);
+                    return parts.sealed().fill(state, discarded, opening).thenApply(filled -> {
+                        StreamLog log = activated(leaderEpoch, source, opening, openedEnd, checkpoint);
+                        if (isExposed) {
+                            parts.uploader().uploadSoon();
+                        }
+                        return log;
+                    });
                 });
     }
 

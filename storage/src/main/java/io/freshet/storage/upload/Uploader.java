@@ -46,6 +46,7 @@ public final class Uploader implements AutoCloseable {
     private final AtomicBoolean kicked = new AtomicBoolean();
     private volatile long pendingSinceNanos;
     private volatile boolean closed;
+    private volatile boolean isUrgent;
     /** At first for what the lanes brought from a former process. */
     private volatile boolean isTrimDue = true;
     /** The lanes' ends when they were last trimmed, added up. */
@@ -104,6 +105,11 @@ public final class Uploader implements AutoCloseable {
         }
         kick();
         return done;
+    }
+
+    /** Uploads what is pending at the next tick, so that the streams of a failover share an object. */
+    public void uploadSoon() {
+        isUrgent = true;
     }
 
     /** Completes when all rounds that took their runs before this call are committed or abandoned. */
@@ -169,6 +175,7 @@ public final class Uploader implements AutoCloseable {
                 return;
             }
             preparing = true;
+            isUrgent = false;
             rounds++;
             responded = requested;
             requested = new ArrayList<>();
@@ -225,7 +232,7 @@ public final class Uploader implements AutoCloseable {
     }
 
     private long maxAgeMs() {
-        long ageMs = parts.config().uploadAgeMs();
+        long ageMs = isUrgent ? 0 : parts.config().uploadAgeMs();
         for (WalLane lane : parts.lanes().all()) {
             ageMs = Math.min(
                     ageMs, lane.needsUpload() ? OUTAGE_AGE_MS : lane.wal().maxUploadAgeMs());

@@ -11,7 +11,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalOwners;
-import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.freshet.tests.kit.store.Requests.Line;
 import io.freshet.tests.kit.store.Store;
 import io.freshet.tests.kit.store.StoreLatency;
 import io.freshet.tests.kit.store.StoreRequest.Kind;
-import io.freshet.wal.s3.S3WalConfig;
+import io.freshet.wal.slot.S3WalConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ package io.freshet.tests.sim;
 import io.freshet.server.quorum.QuorumWals;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.compact.CompactionMetadata;
-import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -9,9 +9,9 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.WriteAheadLog;
 import io.freshet.wal.replica.Replica;
-import io.freshet.wal.s3.SlotFormat;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalStores;
+import io.freshet.wal.slot.SlotFormat;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,17 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.replica;
 
+import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.wal.slot.SlotDeletions;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The operations of a {@link Replica} for one WAL. */
-public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) {
+public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) implements SlotStore {
+    /** Enough for a node to catch up after a garbage collection. */
+    private static final int MAX_BACKLOG_SLOTS = 1024;
+
     /** The JDK writes each heap buffer through a direct one of its size, and each thread keeps up to 1,024 of those. */
     private static final int MAX_HEAP_PART_BYTES = 8 << 10;
 
-    public CompletableFuture<Void> put(long slot, List<ByteBuffer> body) {
+    @Override
+    public CompletableFuture<PutOutcome> put(SlotKey key, List<ByteBuffer> body) {
         List<ByteBuffer> parts = new ArrayList<>(body.size());
         for (ByteBuffer part : body) {
             int step = part.isDirect() ? part.remaining() : MAX_HEAP_PART_BYTES;
@@ -19,7 +28,28 @@ public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) {
                 parts.add(part.slice(position, Math.min(step, part.limit() - position)));
             }
         }
-        return replicas.call(nodeId, replica -> replica.put(wal, slot, parts));
+        return replicas.call(nodeId, replica -> replica.put(wal, key.slot(), parts))
+                .thenApply(done -> PutOutcome.CREATED);
+    }
+
+    @Override
+    public CompletableFuture<Optional<ByteBuffer>> readBack(SlotKey key, long sizeBytes) {
+        return read(key.slot()).thenApply(found -> Optional.of(found).filter(bytes -> bytes.remaining() == sizeBytes));
+    }
+
+    @Override
+    public Optional<SlotDeletions> deletions() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isPaced() {
+        return false;
+    }
+
+    @Override
+    public int maxBacklogSlots() {
+        return MAX_BACKLOG_SLOTS;
     }
 
     public CompletableFuture<Replica.Contents> list() {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The stores of the replicated WAL, on the disks of the voters. */
+/** The replicated WAL: a node's replica on its disk, and how an owner writes, changes replicas and is taken over. */
 @NullMarked
 package io.freshet.wal.replica;
 

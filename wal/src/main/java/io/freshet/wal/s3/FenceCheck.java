@@ -7,6 +7,10 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.wal.slot.FenceWatch;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.SlotLane;
+import io.freshet.wal.slot.WalKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * @param main the cluster's object store
  * @param store the store of the slots
  */
-record FenceCheck(WalKey wal, SlotLane lane, ObjectStore main, ObjectStore store, LaneRetries retries, Clock clock) {
+public record FenceCheck(
+        WalKey wal, SlotLane lane, ObjectStore main, ObjectStore store, LaneRetries retries, Clock clock) {
 
     /**
      * Completes with false if the WAL is being taken over or has stopped, or if a fence could have been deleted again. Fails if a

@@ -11,6 +11,24 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.Urgency;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
+import io.freshet.wal.replica.ReplicatedProtocol;
+import io.freshet.wal.slot.BatchPacer;
+import io.freshet.wal.slot.FenceWatch;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalConfig;
+import io.freshet.wal.slot.S3WalMetrics;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.SlotLane;
+import io.freshet.wal.slot.SlotProtocol;
+import io.freshet.wal.slot.SlotTargets;
+import io.freshet.wal.slot.SlotTrimmer;
+import io.freshet.wal.slot.SlotWrite;
+import io.freshet.wal.slot.StoreStatus;
+import io.freshet.wal.slot.StoreWatch;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalNotes;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * sends nothing. See {@link BatchPacer} for when batches close, {@link SlotWrite} for how lost responses and slow puts are handled, and
  * {@link S3WalRecovery} for why an owner cannot acknowledge anything after a takeover.
  *
- * <p>An express WAL puts each slot into three stores, and two copies make it durable. See {@link StoreWatch} and {@link ExpressEnd}.
+ * <p>The express and the replicated WAL have three stores, and two copies make a slot durable. See {@link SlotProtocol}.
  *
  * <p>An LSN is the number of a slot. All entries of a slot share it.
  *
@@ -37,19 +55,15 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no thread: it runs on the executor of {@link S3WalServices}, one task at a time. Thread-safe.
  */
 public final class S3Wal implements WriteAheadLog {
+    /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
+    public static final int SLOTS_BEFORE_UPLOAD = SlotProtocol.UploadLimits.BUCKETS.slots();
+
+    public static final long REPLICATED_UPLOAD_AGE_MS = ReplicatedProtocol.UPLOAD_AGE_MS;
+
     private static final int QUEUE_CHUNK = 1024;
 
-    /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
-    public static final int SLOTS_BEFORE_UPLOAD = 256;
-
-    /** Bounds the records that the loss of two voters' disks can take with it. */
-    public static final long REPLICATED_UPLOAD_AGE_MS = 10_000;
-
-    private static final int REPLICATED_SLOTS_BEFORE_UPLOAD = 4096;
-    /** The space that the smallest slot can take on a voter's disk. */
-    private static final int MIN_REPLICATED_SLOT_BYTES = 4096;
-
     private static final long URGENT_UPLOAD_AGE_MS = 1_000;
+    private static final long AWAITED_UPLOAD_AGE_MS = 100;
     private static final long END_NOTE_TIMEOUT_MS = 2_000;
 
     private final S3WalConfig config;
@@ -63,7 +77,7 @@ public final class S3Wal implements WriteAheadLog {
     private final WalStores stores;
     private final LaneRetries retries;
     private final boolean isInMainStore;
-    private final boolean isReplicated;
+    private final SlotProtocol.UploadLimits uploadLimits;
     private final @Nullable StoreWatch watch;
     private final @Nullable FenceCheck fenceCheck;
 
@@ -81,12 +95,14 @@ public final class S3Wal implements WriteAheadLog {
         this.metrics = new S3WalMetrics(services.meters(), WalEpochs.lane(config.brokerEpoch()));
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.isInMainStore = opened.placement().isMain();
-        this.isReplicated = opened.placement().isReplicated();
-        SlotTargets targets = SlotTargets.of(
-                new WalKey(config.brokerId(), config.brokerEpoch()), stores, opened.placement(), tasks, retries);
-        this.trimmer = new SlotTrimmer(
-                registry, retries, targets, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
+        SlotProtocol protocol = stores.protocolOf(opened.placement());
+        this.uploadLimits = protocol.uploadLimits();
+        WalKey key = new WalKey(config.brokerId(), config.brokerEpoch());
+        SlotTargets targets =
+                new SlotTargets(protocol.stores(key, opened.placement(), tasks, retries), opened.placement());
+        this.trimmer = new SlotTrimmer(registry, retries, targets, key, this::fail);
         SlotWrite.Context slots = new SlotWrite.Context(
+                opened.placement().describe(key.brokerId(), key.brokerEpoch()),
                 targets,
                 format,
                 tasks,
@@ -96,16 +112,11 @@ public final class S3Wal implements WriteAheadLog {
                 config.flight().minHedgeDelayMs());
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
         this.lane = new SlotLane(parts, entries, pendingBytes, opened.proof());
-        this.watch = isInMainStore ? null : new StoreWatch(parts, stores, opened.placement(), lane);
+        this.watch = protocol.watch(parts, opened.placement(), lane).orElse(null);
         this.fenceCheck = isExpress()
                 ? null
                 : new FenceCheck(
-                        new WalKey(config.brokerId(), config.brokerEpoch()),
-                        lane,
-                        stores.main(),
-                        targets.all().get(0).store(),
-                        retries,
-                        services.clock());
+                        key, lane, stores.main(), stores.onlyStoreOf(opened.placement()), retries, services.clock());
         if (watch != null) {
             watch.start();
         }
@@ -129,7 +140,7 @@ public final class S3Wal implements WriteAheadLog {
      * is retried for as long as it fails with a retriable error. Never blocks.
      *
      * @param uris the stores of the slots: one, or three if the epoch is that of an express WAL. None selects the cluster's object store,
-     *     or the disks of voters for an express WAL
+     *     or the replicated WAL if the epoch is that of an express WAL
      * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if the store or the quorum is unresponsive for
      *     too long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before, or a
      *     store is unsuitable
@@ -261,14 +272,24 @@ public final class S3Wal implements WriteAheadLog {
     /** Uploads are urgent when many slots would slow down a takeover, or when slots have lost their spare copy. */
     @Override
     public long maxUploadAgeMs() {
+        if (watch != null && watch.awaitsTrim()) {
+            return AWAITED_UPLOAD_AGE_MS;
+        }
         long slots = endLsn() - startLsn();
         boolean isDegraded = watch != null && watch.isDegraded();
-        int maxSlots = isReplicated ? REPLICATED_SLOTS_BEFORE_UPLOAD : SLOTS_BEFORE_UPLOAD;
+
         boolean isFast = !isInMainStore || lane.lastExpeditedSlot() >= startLsn();
-        if ((isDegraded && slots > 0) || (isFast && slots >= maxSlots)) {
+        if ((isDegraded && slots > 0) || (isFast && slots >= uploadLimits.slots())) {
             return URGENT_UPLOAD_AGE_MS;
         }
-        return isReplicated ? REPLICATED_UPLOAD_AGE_MS : Long.MAX_VALUE;
+        return uploadLimits.ageMs();
+    }
+
+    @Override
+    public void expectReaders(String rack) {
+        if (watch != null) {
+            watch.expectReaders(rack);
+        }
     }
 
     /**
@@ -309,7 +330,7 @@ public final class S3Wal implements WriteAheadLog {
 
     @Override
     public long usedBytes() {
-        return Math.max(trimmer.usedBytes(), isReplicated ? (endLsn() - startLsn()) * MIN_REPLICATED_SLOT_BYTES : 0);
+        return Math.max(trimmer.usedBytes(), (endLsn() - startLsn()) * uploadLimits.minSlotBytes());
     }
 
     /** Payload bytes handed over and neither durable nor failed yet. */

@@ -7,8 +7,13 @@ import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.SlotReads.Content;
-import java.util.Map;
-import java.util.NavigableMap;
+import io.freshet.wal.slot.EndRule;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalExtent;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * of the WAL; slot <i>f</i> and all later ones can never be acknowledged, since the owner's put of <i>f</i> is rejected however late it
  * arrives. If a slot that was empty turns out to exist when the fence is put, it came first: it counts, and the next empty one is tried.
  * The first fence in slot order is the end, regardless of its writer, so that concurrent recoveries, or those before and after a crash,
- * agree. {@link WalExtent} distinguishes a lost slot from the end. {@link ExpressEnd} has the argument for an express WAL.
+ * agree. {@link WalExtent} distinguishes a lost slot from the end. Each other {@link EndRule} has its own argument.
  */
 public final class S3WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(S3WalRecovery.class);
@@ -81,7 +86,7 @@ public final class S3WalRecovery {
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.completedFuture(wal)
-                .thenComposeAsync(open -> open.placement().isMain() ? sealSingle(open) : sealPlaced(open), tasks)
+                .thenComposeAsync(open -> open.placement().isMain() ? endAndSeal(open) : sealPlaced(open), tasks)
                 .exceptionallyCompose(error -> unlessSealed(wal, FreshetException.of(error)));
     }
 
@@ -89,40 +94,26 @@ public final class S3WalRecovery {
     private CompletableFuture<Void> sealPlaced(WalState seen) {
         return retries.repeat(TRIES, () -> registry.refreshed(seen.brokerId(), seen.brokerEpoch()))
                 .thenCompose(present -> present.filter(wal -> !wal.isSealed())
-                        .map(wal -> wal.isExpress() ? sealExpress(wal) : sealInOwnStore(wal))
+                        .map(this::endAndSeal)
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    private CompletableFuture<Void> sealSingle(WalState wal) {
-        SingleStoreSlots source = new SingleStoreSlots(wal, stores, retries);
-        return source.sizes(Long.MAX_VALUE)
-                .thenCompose(slots -> new WalEnd(writerId, stores.main(), source, registry, format, tasks, retries)
-                        .find(wal, slots)
-                        .thenCompose(endSlot -> read(wal, source, slots, endSlot)))
-                .thenCompose(content -> source.verifyMark().thenCompose(verified -> seal(wal, content)));
-    }
-
-    /** The store is not needed if the owner has withdrawn it, or if the end shows that there is nothing to read. */
-    private CompletableFuture<Void> sealInOwnStore(WalState wal) {
-        return retries.verified(TRIES, () -> WalNotes.readEnd(stores.main(), wal.brokerId(), wal.brokerEpoch()))
-                .thenCompose(end -> !wal.placement().isWritable() || end.orElse(Long.MAX_VALUE) <= wal.startSlot()
-                        ? seal(wal, new Content(wal.startSlot(), Map.of(), 0))
-                        : sealSingle(wal));
-    }
-
-    private CompletableFuture<Void> sealExpress(WalState wal) {
-        ExpressSlots slots = new ExpressSlots(wal, stores, format, retries);
-        return new ExpressEnd(new ExpressEnd.Parts(writerId, stores, registry, retries, clock), wal, slots)
-                .find()
-                .thenCompose(endSlot -> read(wal, slots, slots.knownSizes(endSlot), endSlot))
-                .thenCompose(content -> seal(wal, content));
+    private CompletableFuture<Void> endAndSeal(WalState wal) {
+        EndRule rule = stores.protocolOf(wal.placement())
+                .endRule(new EndRule.Parts(writerId, registry, format, tasks, retries, clock), wal);
+        return rule.find()
+                .thenCompose(end -> read(wal, end))
+                .thenCompose(content -> rule.confirm().thenCompose(confirmed -> seal(wal, content)));
     }
 
     /** Verifies every slot. The seal records the end offsets of the streams in them. */
-    private CompletableFuture<Content> read(
-            WalState wal, SlotSource source, NavigableMap<Long, Long> slots, long endSlot) {
-        return new SlotReads(source, format, tasks, readAheadSlots)
-                .read(wal, slots, endSlot, (lsn, streamId, leaderEpoch, baseOffset, endOffset, payload) -> {});
+    private CompletableFuture<Content> read(WalState wal, EndRule.End end) {
+        return new SlotReads(end.slots(), format, tasks, readAheadSlots)
+                .read(
+                        wal,
+                        end.sizes(),
+                        end.endSlot(),
+                        (lsn, streamId, leaderEpoch, baseOffset, endOffset, payload) -> {});
     }
 
     private CompletableFuture<Void> seal(WalState wal, Content content) {
@@ -130,7 +121,7 @@ public final class S3WalRecovery {
         return retries.repeat(TRIES, () -> registry.seal(seal))
                 .thenRun(() -> LOG.info(
                         "Sealed {}: slots {} to {}, {} records",
-                        WalKey.of(wal),
+                        WalKey.nameOf(wal),
                         wal.startSlot(),
                         content.endSlot(),
                         content.recordCount()));

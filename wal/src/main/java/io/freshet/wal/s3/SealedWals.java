@@ -7,6 +7,12 @@ import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.SlotSource;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalRegistry;
 import io.micrometer.core.instrument.Counter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -212,7 +218,7 @@ public final class SealedWals {
     }
 
     private CompletableFuture<Listed> list(WalState wal) {
-        SlotSource slots = SlotSource.of(wal, stores, format, retries);
+        SlotSource slots = stores.protocolOf(wal.placement()).slots(wal, format, retries);
         return slots.sizes(wal.sealedEndSlot()).thenApply(sizes -> new Listed(slots, sizes));
     }
 

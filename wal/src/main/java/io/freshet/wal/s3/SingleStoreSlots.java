@@ -7,6 +7,12 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.express.StoreMarks;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.LostSlots;
+import io.freshet.wal.slot.SlotListing;
+import io.freshet.wal.slot.SlotSource;
+import io.freshet.wal.slot.WalKey;
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +32,7 @@ final class SingleStoreSlots implements SlotSource {
     }
 
     ObjectStore store() {
-        return wal.placement().isMain()
-                ? stores.main()
-                : stores.open(wal.placement().stores().get(0).uri());
+        return stores.onlyStoreOf(wal.placement());
     }
 
     /** Fails with CORRUPT if the WAL's own store has lost its contents, which must not be mistaken for an empty WAL. */
@@ -44,8 +48,8 @@ final class SingleStoreSlots implements SlotSource {
                         String first = ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), wal.startSlot());
                         throw new FreshetException(
                                 ErrorKind.DENIED,
-                                "Cannot read " + WalKey.of(wal) + " from slot '" + first + "': " + failure.getMessage()
-                                        + ". " + WalEnd.IF_DELETED,
+                                "Cannot read " + WalKey.nameOf(wal) + " from slot '" + first + "': "
+                                        + failure.getMessage() + ". " + LostSlots.IF_DELETED,
                                 failure);
                     }
                     if (failure.kind() != ErrorKind.MISSING) {
@@ -53,8 +57,9 @@ final class SingleStoreSlots implements SlotSource {
                     }
                     throw new FreshetException(
                             ErrorKind.CORRUPT,
-                            "Cannot read " + WalKey.of(wal) + " from " + expected.uri() + ". " + failure.getMessage()
-                                    + ". Restore the store. " + WalEnd.howToDiscard(wal, wal.startSlot()),
+                            "Cannot read " + WalKey.nameOf(wal) + " from " + expected.uri() + ". "
+                                    + failure.getMessage() + ". Restore the store. "
+                                    + LostSlots.howToDiscard(wal, wal.startSlot()),
                             failure);
                 });
     }

@@ -8,12 +8,21 @@ import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
-import io.freshet.wal.s3.SlotFormat.SlotContent;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
-import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.slot.EndRule;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.LostSlots;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.SlotFormat.SlotContent;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotName;
+import io.freshet.wal.slot.SlotWrite;
+import io.freshet.wal.slot.WalExtent;
+import io.freshet.wal.slot.WalNotes;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +31,8 @@ import org.slf4j.LoggerFactory;
  * Ends an unsealed S3 WAL at its first fence, which is written into the first empty slot if there is none. If {@link WalExtent} finds
  * that slot to be a gap, nothing is written and the recovery fails. Used by tasks only.
  */
-final class WalEnd {
+final class WalEnd implements EndRule {
     private static final Logger LOG = LoggerFactory.getLogger(WalEnd.class);
-    /** A deleted bucket cannot be distinguished from a wrong address, so only the operator knows. */
-    static final String IF_DELETED = "If a store was deleted, see docs/operations/restore.md#lost-wal-stores";
-
     private static final int TRIES = 10;
 
     /** A slot or two are lost to puts that were in flight, or to another recoverer. More mean that the owner is still writing. */
@@ -36,41 +42,50 @@ final class WalEnd {
 
     private final int writerId;
     private final ObjectStore main;
+    private final WalState open;
     private final SingleStoreSlots source;
-    private final ObjectStore store;
+
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
     private final LaneRetries retries;
     private int lostSlots;
+    private boolean usesStore;
 
-    /** @param writerId broker that signs the fences */
-    WalEnd(
-            int writerId,
-            ObjectStore main,
-            SingleStoreSlots source,
-            WalRegistry registry,
-            SlotFormat format,
-            SerialTasks tasks,
-            LaneRetries retries) {
-        this.writerId = writerId;
+    WalEnd(Parts parts, ObjectStore main, WalState open, SingleStoreSlots source) {
+        this.writerId = parts.writerId();
         this.main = main;
+        this.open = open;
         this.source = source;
-        this.store = source.store();
-        this.registry = registry;
-        this.format = format;
-        this.tasks = tasks;
-        this.retries = retries;
+        this.registry = parts.registry();
+        this.format = parts.format();
+        this.tasks = parts.tasks();
+        this.retries = parts.retries();
     }
 
-    /**
-     * Completes with the slot of the first fence.
-     *
-     * @param slots what a listing found, with sizes; receives what is found besides
-     * @return fails with CORRUPT if a slot is lost
-     */
-    CompletableFuture<Long> find(WalState wal, NavigableMap<Long, Long> slots) {
-        return find(wal, slots, wal.startSlot());
+    /** A WAL's own store is not needed if the owner has withdrawn it, or if the noted end shows that there is nothing to read. */
+    @Override
+    public CompletableFuture<End> find() {
+        if (open.placement().isMain()) {
+            return findFence();
+        }
+        return retries.verified(TRIES, () -> WalNotes.readEnd(main, open.brokerId(), open.brokerEpoch()))
+                .thenCompose(end -> !open.placement().isWritable() || end.orElse(Long.MAX_VALUE) <= open.startSlot()
+                        ? CompletableFuture.completedFuture(new End(open.startSlot(), source, new TreeMap<>()))
+                        : findFence());
+    }
+
+    /** Fails with CORRUPT if a slot is lost. */
+    private CompletableFuture<End> findFence() {
+        usesStore = true;
+        return source.sizes(Long.MAX_VALUE)
+                .thenCompose(
+                        slots -> find(open, slots, open.startSlot()).thenApply(end -> new End(end, source, slots)));
+    }
+
+    @Override
+    public CompletableFuture<Void> confirm() {
+        return usesStore ? source.verifyMark() : CompletableFuture.completedFuture(null);
     }
 
     /** Requires that there is no fence and no missing slot below {@code fromSlot}. */
@@ -104,7 +119,7 @@ final class WalEnd {
     /** A listing is not a snapshot, so it can miss a slot and show later ones. */
     private CompletableFuture<Long> unlessLost(WalState wal, NavigableMap<Long, Long> slots, WalExtent extent) {
         long hole = extent.endSlot();
-        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, hole)))
+        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> source.store().stat(key(wal, hole)))
                 .thenCompose(stat -> {
                     if (stat.isPresent()) {
                         slots.put(hole, stat.get().sizeBytes());
@@ -138,17 +153,12 @@ final class WalEnd {
         String key = key(wal, hole);
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "Slot '" + key + "' of an S3 WAL is missing from " + store.describe() + ", but "
+                "Slot '" + key + "' of an S3 WAL is missing from "
+                        + source.store().describe() + ", but "
                         + slots.tailMap(hole, false).size()
                         + " later slots exist. Its owner had acknowledged it, so the bucket has lost it. Restore"
                         + " the object from a previous version or a replica of the bucket, and find the lifecycle"
-                        + " rule or user that deletes objects under wal/. " + howToDiscard(wal, hole));
-    }
-
-    static String howToDiscard(WalState wal, long fromSlot) {
-        return "If that is not possible, discard the records that cannot be read and all later ones with"
-                + " bin/freshet storage repair, or if no broker is running, with: bin/freshet storage end-wal "
-                + key(wal, fromSlot) + " --accept-loss --bucket URI";
+                        + " rule or user that deletes objects under wal/. " + LostSlots.howToDiscard(wal, hole));
     }
 
     private static String key(WalState wal, long slot) {
@@ -161,8 +171,9 @@ final class WalEnd {
             SlotName name = new SlotName(key, writerId, id.first());
             return retries.<PutOutcome>repeat(
                             TRIES,
-                            () -> store.putIfAbsent(
-                                    key(wal, slot), format.fence(name).body()))
+                            () -> source.store()
+                                    .putIfAbsent(
+                                            key(wal, slot), format.fence(name).body()))
                     .thenCompose(outcome -> {
                         if (outcome != PutOutcome.CREATED) {
                             return slotLost(wal).thenCompose(noted -> cameFirst(wal, slots, slot));
@@ -191,7 +202,7 @@ final class WalEnd {
      * lost response.
      */
     private CompletableFuture<Long> cameFirst(WalState wal, NavigableMap<Long, Long> slots, long slot) {
-        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, slot)))
+        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> source.store().stat(key(wal, slot)))
                 .thenCompose(stat -> {
                     if (stat.isEmpty()) {
                         return CompletableFuture.failedFuture(new FreshetException(
@@ -214,7 +225,8 @@ final class WalEnd {
         for (int i = 1; i <= LOOK_AHEAD_SLOTS && lostSlots >= LOST_SLOTS_BEFORE_ANNOUNCING; i++) {
             long next = slot + i;
             allExist = allExist.thenCombine(
-                    retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, next))),
+                    retries.<Optional<ObjectStat>>repeat(
+                            TRIES, () -> source.store().stat(key(wal, next))),
                     (earlierExist, stat) -> {
                         Optional<ObjectStat> adjacent = stat.filter(found -> earlierExist);
                         adjacent.ifPresent(found -> slots.put(next, found.sizeBytes()));

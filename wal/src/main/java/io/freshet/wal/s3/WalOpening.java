@@ -10,6 +10,16 @@ import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.express.StoreClaims;
+import io.freshet.wal.replica.ReplicatedProtocol;
+import io.freshet.wal.slot.FenceWatch;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalConfig;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalNotes;
+import io.freshet.wal.slot.WalRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +81,7 @@ final class WalOpening {
 
     private CompletableFuture<WalPlacement> claim(List<String> uris) {
         return uris.isEmpty() && WalEpochs.isExpress(config.brokerEpoch())
-                ? new ReplicaChoice(config.brokerId(), stores.replicas(), retries).placement()
+                ? new ReplicatedProtocol(stores.replicas(), stores.main()).place(config.brokerId(), retries)
                 : awaitStore(() -> new StoreClaims(stores, uris, retries, randomness).run());
     }
 
@@ -118,7 +128,10 @@ final class WalOpening {
             if (!LaneRetries.isTransient(error.kind()) && error.kind() != ErrorKind.DENIED) {
                 throw error;
             }
-            LOG.warn("Failed to seal {}; the broker's start waits, will retry: {}", WalKey.of(wal), error.getMessage());
+            LOG.warn(
+                    "Failed to seal {}; the broker's start waits, will retry: {}",
+                    WalKey.nameOf(wal),
+                    error.getMessage());
             onWait.accept(String.valueOf(error.getMessage()));
             retries.later(failures, retry);
         });

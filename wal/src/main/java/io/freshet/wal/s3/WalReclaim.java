@@ -8,6 +8,13 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.express.LateFences;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalConfig;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalRegistry;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,7 +198,7 @@ public final class WalReclaim implements AutoCloseable {
                 .thenCompose(trimmed -> {
                     if (!wal.isFreed()) {
                         freedWals.increment();
-                        LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.of(wal));
+                        LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.nameOf(wal));
                     }
                     return removal.deleteSlots(wal);
                 })

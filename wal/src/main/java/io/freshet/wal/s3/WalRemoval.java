@@ -8,6 +8,10 @@ import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.wal.express.StoreMarks;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.SlotListing;
+import io.freshet.wal.slot.WalKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +77,7 @@ final class WalRemoval {
                         .exceptionally(error -> {
                             LOG.info(
                                     "Did not delete the slots of {} from {}: {}",
-                                    WalKey.of(wal),
+                                    WalKey.nameOf(wal),
                                     own.uri(),
                                     FreshetException.of(error).getMessage());
                             return null;
@@ -108,7 +112,7 @@ final class WalRemoval {
             LOG.warn(
                     "Failed to delete {} slots of {} ({}); the orphan sweeper will retry",
                     outcome.failed().size(),
-                    WalKey.of(wal),
+                    WalKey.nameOf(wal),
                     outcome.failed().values().iterator().next());
         }
     }

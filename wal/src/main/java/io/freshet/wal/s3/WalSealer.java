@@ -8,6 +8,11 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.WalOwners.Status;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.S3WalServices;
+import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalKey;
+import io.freshet.wal.slot.WalRegistry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
@@ -150,7 +155,7 @@ public final class WalSealer implements AutoCloseable {
         }
         long delayMs = turn * config.turnMs() + graceMs(key, status);
         if (nowNs - known.sinceNs >= TimeUnit.MILLISECONDS.toNanos(delayMs)) {
-            seal(wal, key, known);
+            seal(wal, known);
         }
     }
 
@@ -177,21 +182,21 @@ public final class WalSealer implements AutoCloseable {
         return isLapsed ? 0 : config.startGraceMs();
     }
 
-    private void seal(WalState wal, WalKey key, Dead known) {
+    private void seal(WalState wal, Dead known) {
         known.isBusy = true;
-        LOG.info("Sealing {} because its owner is fenced or no longer registered", key);
+        LOG.info("Sealing {} because its owner is fenced or no longer registered", WalKey.nameOf(wal));
         S3WalRecovery recovery =
                 new S3WalRecovery(config.brokerId(), READ_AHEAD_SLOTS, stores, registry, format, services);
         RetryLoop.start(() -> recovery.seal(wal))
-                .whenComplete((done, error) -> tasks.execute(() -> ended(key, known, error)));
+                .whenComplete((done, error) -> tasks.execute(() -> ended(wal, known, error)));
     }
 
-    private void ended(WalKey key, Dead known, @Nullable Throwable error) {
+    private void ended(WalState wal, Dead known, @Nullable Throwable error) {
         known.isBusy = false;
         long nowNs = services.clock().nanoTime();
         if (error == null) {
             sealTime.record(nowNs - known.sinceNs, TimeUnit.NANOSECONDS);
-            dead.remove(key);
+            dead.remove(WalKey.of(wal));
             return;
         }
         known.failures++;
@@ -202,7 +207,7 @@ public final class WalSealer implements AutoCloseable {
         LOG.error(
                 "Failed to seal {}, {} ms after the failure of its owner was detected; its partitions"
                         + " remain unavailable, will retry: {}",
-                key,
+                WalKey.nameOf(wal),
                 TimeUnit.NANOSECONDS.toMillis(nowNs - known.sinceNs),
                 failure.getMessage());
     }

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.slot.WalKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

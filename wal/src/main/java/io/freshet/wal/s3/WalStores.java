@@ -3,8 +3,14 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.express.Buckets;
+import io.freshet.wal.express.ExpressProtocol;
+import io.freshet.wal.express.WalStoreOwner;
 import io.freshet.wal.replica.Replicas;
+import io.freshet.wal.replica.ReplicatedProtocol;
+import io.freshet.wal.slot.SlotProtocol;
 import java.util.function.Function;
 
 /**
@@ -20,8 +26,9 @@ public record WalStores(
         Function<String, ObjectStore> opener,
         WalStoreOwner owner,
         long ownerLeaseMs,
-        Replicas replicas) {
-    /** For a process that reaches no voters. */
+        Replicas replicas)
+        implements Buckets {
+    /** For a process that reaches no replicas. */
     public WalStores(ObjectStore main, Function<String, ObjectStore> opener, WalStoreOwner owner, long ownerLeaseMs) {
         this(main, opener, owner, ownerLeaseMs, Replicas.NONE);
     }
@@ -36,7 +43,19 @@ public record WalStores(
                 ErrorKind.UNAVAILABLE, "The WAL store " + uri + " is not configured in this process");
     }
 
+    @Override
     public ObjectStore open(String uri) {
         return opener.apply(uri);
+    }
+
+    ObjectStore onlyStoreOf(WalPlacement placement) {
+        return placement.isMain() ? main : open(placement.stores().get(0).uri());
+    }
+
+    SlotProtocol protocolOf(WalPlacement placement) {
+        if (placement.isReplicated()) {
+            return new ReplicatedProtocol(replicas, main);
+        }
+        return placement.stores().size() > 1 ? new ExpressProtocol(this) : new SingleStoreProtocol(this);
     }
 }

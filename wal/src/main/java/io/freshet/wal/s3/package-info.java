@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The WAL lane on an object store: numbered slots, each written once with put-if-absent, fenced and sealed through the quorum. */
+/** Opening, sealing, reading and freeing WALs of slots with any protocol, and the protocol of the S3 WAL. */
 @NullMarked
 package io.freshet.wal.s3;
 

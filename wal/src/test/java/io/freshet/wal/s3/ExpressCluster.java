@@ -3,8 +3,10 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.express.WalStoreOwner;
 import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.s3.SimBucket.Fate;
+import io.freshet.wal.slot.S3WalConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.UUID;
@@ -24,6 +26,7 @@ final class ExpressCluster {
     final List<SimBucket> stores = List.of(new SimBucket(runtime), new SimBucket(runtime), new SimBucket(runtime));
 
     String lastWait = "";
+    S3WalConfig.Batching batching = S3WalConfig.Batching.FAST;
     Replicas replicas = Replicas.NONE;
 
     ExpressCluster() {
@@ -48,7 +51,7 @@ final class ExpressCluster {
         S3WalConfig config = new S3WalConfig(
                 BROKER,
                 uris.size() == 1 ? epoch : WalEpochs.express(epoch),
-                S3WalConfig.Batching.FAST,
+                batching,
                 S3WalConfig.Flight.FAST,
                 S3WalConfig.DEFAULT_CAPACITY_BYTES,
                 S3WalConfig.DEFAULT_FENCE_RETENTION_MS);

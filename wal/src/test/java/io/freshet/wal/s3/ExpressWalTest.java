@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalStore;
 import io.freshet.wal.s3.SimBucket.Fate;
+import io.freshet.wal.slot.StoreStatus;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

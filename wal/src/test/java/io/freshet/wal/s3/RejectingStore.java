@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ForwardingStore;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.PutOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.replica.ReplicaDisk;
+import io.freshet.wal.slot.WalNotes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -122,9 +123,8 @@ class ReplicatedWalTest {
 
     /** The added voters have the next IDs. */
     @ParameterizedTest
-    @CsvSource({"aab, bc, 2 0 1, 2 0 4", "aaa, bc, 2 0 1, 2 3 4", "aab, ab, 2 0 1, 2 0 1", "abc, de, 2 0 1, 2 0 1"})
-    void aStoreLeavesASharedRackAfterTheTrimWhenAnotherRackIsAdded(
-            String racks, String added, String before, String after) {
+    @CsvSource({"aab, bc, 2 0 1, 2 0 4", "aaa, bc, 2 0 1, 3 0 4", "aab, ab, 2 0 1, 2 0 4", "abc, de, 2 0 1, 2 0 1"})
+    void aReplicaMovesAfterTheTrimWhenThePlanChanges(String racks, String added, String before, String after) {
         S3Wal wal = open(racks);
         append(wal);
         for (int i = 0; i < added.length(); i++) {
@@ -175,9 +175,9 @@ class ReplicatedWalTest {
         voters.start(1, "");
         assertThatThrownBy(this::takeOver)
                 .hasMessageContainingAll(
-                        "voter 0 is unavailable (no connection)",
-                        "voter 1 has restarted",
-                        "voter 2 is available",
+                        "node 0 is unavailable (no connection)",
+                        "node 1 has restarted",
+                        "node 2 is available",
                         "end-wal " + slotKey(2) + " --accept-loss");
         voters.down.clear();
         assertThat(takeOver()).isEqualTo(2);
@@ -191,7 +191,7 @@ class ReplicatedWalTest {
         var opening = cluster.start(List.of());
         runtime.advance(60_000);
         assertThat(opening).isNotDone();
-        assertThat(cluster.lastWait).contains("voter 0 is unavailable", "end-wal");
+        assertThat(cluster.lastWait).contains("node 0 is unavailable", "end-wal");
         voters.down.clear();
         runtime.await(opening);
     }
@@ -211,10 +211,10 @@ class ReplicatedWalTest {
         empty(0);
         empty(1);
         assertThatThrownBy(this::takeOver)
-                .hasMessageContainingAll("voter 0 has an empty or damaged disk", "--accept-loss");
+                .hasMessageContainingAll("node 0 has an empty or damaged disk", "--accept-loss");
         acceptLoss();
         voters.down.add(2);
-        assertThatThrownBy(this::takeOver).hasMessageContaining("Start the unavailable voters");
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start the unavailable nodes");
         voters.down.clear();
         assertThat(takeOver()).isEqualTo(1);
     }
@@ -224,7 +224,7 @@ class ReplicatedWalTest {
         writeTwoSlots();
         voters.down.addAll(List.of(0, 1));
         acceptLoss();
-        assertThatThrownBy(this::takeOver).hasMessageContaining("remove them from the quorum");
+        assertThatThrownBy(this::takeOver).hasMessageContaining("remove the voters from the quorum");
         voters.remove(0);
         assertThat(takeOver()).isEqualTo(1);
     }

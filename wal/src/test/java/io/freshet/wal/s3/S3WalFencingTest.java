@@ -10,6 +10,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
+import io.freshet.wal.slot.S3WalConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;

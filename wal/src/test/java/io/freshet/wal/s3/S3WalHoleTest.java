@@ -9,8 +9,8 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
-import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotName;
 import org.junit.jupiter.api.Test;
 
 /** Tests the loss of slots from a WAL that is not yet sealed. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
 import io.freshet.wal.s3.SimCluster.Seen;
+import io.freshet.wal.slot.S3WalConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

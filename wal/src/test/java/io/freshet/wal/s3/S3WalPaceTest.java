@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
+import io.freshet.wal.slot.S3WalConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.freshet.wal.ProducerWindow;
 import io.freshet.wal.Urgency;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.s3.SimCluster.Owner;
+import io.freshet.wal.slot.S3WalConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

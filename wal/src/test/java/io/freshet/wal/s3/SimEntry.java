@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One record of one stream. Its payload is wiped as soon as it may no longer be read. */
-final class SimEntry implements WalEntry {
+public final class SimEntry implements WalEntry {
     private static final byte[] WIPED = "#".repeat(4096).getBytes(StandardCharsets.UTF_8);
 
     final long streamId;
@@ -21,11 +21,11 @@ final class SimEntry implements WalEntry {
     Consumer<SimEntry> onDurable = entry -> {};
     private int holds = 1;
 
-    SimEntry(long streamId, int leaderEpoch, long offset, String text) {
+    public SimEntry(long streamId, int leaderEpoch, long offset, String text) {
         this(streamId, leaderEpoch, offset, text, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    SimEntry(long streamId, int leaderEpoch, long offset, String text, byte[] payload) {
+    public SimEntry(long streamId, int leaderEpoch, long offset, String text, byte[] payload) {
         this.streamId = streamId;
         this.leaderEpoch = leaderEpoch;
         this.offset = offset;
@@ -98,7 +98,7 @@ final class SimEntry implements WalEntry {
         }
     }
 
-    boolean isReleased() {
+    public boolean isReleased() {
         return holds == 0;
     }
 

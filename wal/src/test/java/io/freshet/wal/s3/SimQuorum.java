@@ -8,6 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

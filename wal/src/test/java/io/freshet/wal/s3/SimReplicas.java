@@ -7,20 +7,35 @@ import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaDirectory;
 import io.freshet.wal.replica.ReplicaNodes;
+import io.freshet.wal.replica.ReplicaNodes.Node;
+import io.freshet.wal.replica.ReplicaNodes.Role;
 import io.freshet.wal.replica.Replicas;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** Real replicas in directories, which respond in virtual time. */
 final class SimReplicas implements Replicas {
-    /** The voters that cannot be reached. */
+    /** The nodes that cannot be reached. */
     final Set<Integer> down = new HashSet<>();
 
+    /** The nodes to which puts were sent. */
+    final List<Integer> receivers = new ArrayList<>();
+
+    final Map<Integer, Long> putDelaysMs = new HashMap<>();
+    Role role = Role.CONTROLLER;
+    boolean sendsThreeCopies = true;
+
+    private final Map<Integer, String> racks = new TreeMap<>();
     private final SimRuntime runtime;
     private final Path directory;
     private final Map<Integer, LocalReplica> replicas = new HashMap<>();
@@ -31,11 +46,12 @@ final class SimReplicas implements Replicas {
         this.directory = directory;
     }
 
-    /** Adds or restarts a voter. */
+    /** Adds or restarts a node. */
     void start(int id, String rack) {
         remove(id);
         SimRuntime.Host host = runtime.host();
         hosts.put(id, host);
+        racks.put(id, rack);
         replicas.put(
                 id,
                 new LocalReplica(new LocalReplica.Parts(
@@ -50,7 +66,12 @@ final class SimReplicas implements Replicas {
         Objects.requireNonNull(hosts.get(id)).pause();
     }
 
+    void leave(int id) {
+        Objects.requireNonNull(replicas.get(id)).leave();
+    }
+
     void remove(int id) {
+        racks.remove(id);
         Optional.ofNullable(hosts.remove(id)).ifPresent(SimRuntime.Host::resume);
         Optional.ofNullable(replicas.remove(id)).ifPresent(LocalReplica::close);
         runtime.advance(0);
@@ -58,12 +79,17 @@ final class SimReplicas implements Replicas {
 
     @Override
     public ReplicaNodes nodes() {
+        boolean areBrokers = role == Role.BROKER;
         return new ReplicaNodes(
-                replicas.keySet().stream()
-                        .sorted()
-                        .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
+                racks.keySet().stream()
+                        .map(id -> new Node(id, role, areBrokers ? racks.get(id) : null))
                         .toList(),
-                Map.of());
+                areBrokers ? racks : Map.of());
+    }
+
+    @Override
+    public boolean sendsThreeCopies() {
+        return sendsThreeCopies;
     }
 
     @Override
@@ -72,6 +98,43 @@ final class SimReplicas implements Replicas {
         if (down.contains(nodeId)) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "no connection");
         }
-        return replica;
+        return new Observed(nodeId, replica);
+    }
+
+    private final class Observed implements Replica {
+        private final int nodeId;
+        private final Replica real;
+
+        Observed(int nodeId, Replica real) {
+            this.nodeId = nodeId;
+            this.real = real;
+        }
+
+        @Override
+        public CompletableFuture<Status> status() {
+            return real.status();
+        }
+
+        @Override
+        public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
+            receivers.add(nodeId);
+            Long delayMs = putDelaysMs.get(nodeId);
+            if (delayMs == null) {
+                return real.put(wal, slot, body);
+            }
+            CompletableFuture<Void> due = new CompletableFuture<>();
+            Objects.requireNonNull(hosts.get(nodeId)).schedule(delayMs, () -> due.complete(null));
+            return due.thenCompose(done -> real.put(wal, slot, body));
+        }
+
+        @Override
+        public CompletableFuture<Contents> list(Key wal, boolean fences) {
+            return real.list(wal, fences);
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> read(Key wal, long slot) {
+            return real.read(wal, slot);
+        }
     }
 }

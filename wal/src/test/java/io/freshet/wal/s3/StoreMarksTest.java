@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.express.StoreMarks;
+import io.freshet.wal.express.WalStoreOwner;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;

@@ -4,9 +4,10 @@ package io.freshet.wal.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.stream.WalEpochs;
-import io.freshet.wal.s3.SlotFormat.SlotContent;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
-import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.slot.SlotFormat.SlotContent;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotName;
+import io.freshet.wal.slot.WalExtent;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

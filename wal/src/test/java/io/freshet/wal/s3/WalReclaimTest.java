@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.s3.SimCluster.Owner;
+import io.freshet.wal.slot.S3WalConfig;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,7 @@ package io.freshet.zones.read;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalEpochs;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
 import io.freshet.zones.calls.BrokerCalls.Subject;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

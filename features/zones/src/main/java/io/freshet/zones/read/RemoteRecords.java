@@ -3,7 +3,7 @@ package io.freshet.zones.read;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

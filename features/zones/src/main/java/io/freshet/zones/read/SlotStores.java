@@ -11,7 +11,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.replica.ReplicaSlots;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

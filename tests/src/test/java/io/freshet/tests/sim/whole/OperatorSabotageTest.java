@@ -14,7 +14,7 @@ import io.freshet.tests.sim.quorum.QuorumSabotage;
 import io.freshet.tests.sim.quorum.TimelessLog;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
-import io.freshet.wal.s3.SlotFormat;
+import io.freshet.wal.slot.SlotFormat;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

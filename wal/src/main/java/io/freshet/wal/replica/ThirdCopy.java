@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.replica;
+
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.wal.slot.CopyRule;
+import io.freshet.wal.slot.LaneRetries;
+import io.freshet.wal.slot.PutLatency;
+import io.freshet.wal.slot.SlotTarget;
+import io.freshet.wal.slot.SlotWrite;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a slot to two replicas, and to the spare only if one of them fails or is late. A replica that the spare has overtaken becomes the
+ * spare itself: until it has caught up, and for longer if that happens repeatedly. Used by the lane only.
+ */
+final class ThirdCopy implements CopyRule {
+    private static final long MIN_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** Each slot that a retiring replica confirms postpones its release by an upload. */
+    private static final long MIN_RETIRING_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long FIRST_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_REST_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final int PROMPT_SLOTS_TO_RECOVER = 32;
+
+    private final List<Disk> disks;
+    private final Clock clock;
+    private final LaneRetries retries;
+
+    /** Of the slower of the two puts that made a slot durable. At most one slot in 20 exceeds its threshold. */
+    private final PutLatency latency = new PutLatency();
+
+    private final ArrayDeque<SlotWrite> deferred = new ArrayDeque<>();
+    private @Nullable SlotTarget preferred;
+    private boolean isRetiring;
+    private Scheduler.@Nullable Cancellable timer;
+
+    private static final class Disk {
+        private final SlotTarget target;
+        private long nextRestNs;
+        private long restsUntilNs;
+        private int promptSlots;
+
+        Disk(SlotTarget target, long nowNs) {
+            this.target = target;
+            this.restsUntilNs = nowNs;
+        }
+    }
+
+    ThirdCopy(List<SlotTarget> targets, Clock clock, LaneRetries retries) {
+        this.disks = targets.stream()
+                .map(target -> new Disk(target, clock.nanoTime()))
+                .toList();
+        this.clock = clock;
+        this.retries = retries;
+    }
+
+    /** @param isRetiring whether the spare is about to be released, so that it stays the spare even if another replica is slow */
+    void onDemand(SlotTarget spare, boolean isRetiring) {
+        this.preferred = spare;
+        this.isRetiring = isRetiring;
+    }
+
+    /** Every replica receives every slot, including those in flight. */
+    void always() {
+        preferred = null;
+        while (!deferred.isEmpty()) {
+            deferred.remove().sendToAll();
+        }
+    }
+
+    @Override
+    public @Nullable SlotTarget spareFor(SlotWrite slot) {
+        SlotTarget spare = preferred == null || hasFailure() ? null : isRetiring ? preferred : slowest(preferred);
+        if (spare != null) {
+            while (!deferred.isEmpty() && !deferred.element().needsCopies()) {
+                deferred.remove();
+            }
+            deferred.add(slot);
+            if (timer == null) {
+                arm(delayNs());
+            }
+        }
+        return spare;
+    }
+
+    private boolean hasFailure() {
+        for (int i = 0; i < disks.size(); i++) {
+            SlotTarget target = disks.get(i).target;
+            if (!target.isAdmitted() || target.putFailure() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Null if two replicas are behind. */
+    private @Nullable SlotTarget slowest(SlotTarget otherwise) {
+        SlotTarget behind = null;
+        SlotTarget resting = otherwise;
+        long latestNs = clock.nanoTime();
+        for (int i = 0; i < disks.size(); i++) {
+            Disk disk = disks.get(i);
+            if (disk.target.hasBacklog()) {
+                if (behind != null) {
+                    return null;
+                }
+                behind = disk.target;
+            } else if (disk.restsUntilNs - latestNs > 0) {
+                latestNs = disk.restsUntilNs;
+                resting = disk.target;
+            }
+        }
+        return behind != null ? behind : resting;
+    }
+
+    private long delayNs() {
+        return Math.max(isRetiring ? MIN_RETIRING_DELAY_NS : MIN_DELAY_NS, latency.hedgeAfterNs());
+    }
+
+    /** One timer serves all slots, because most of them are durable before it fires. */
+    private void arm(long delayNs) {
+        timer = retries.after(TimeUnit.NANOSECONDS.toMillis(delayNs + 999_999), this::sendLateSlots);
+    }
+
+    private void sendLateSlots() {
+        timer = null;
+        while (!deferred.isEmpty()) {
+            SlotWrite slot = deferred.element();
+            long remainingNs = slot.sentAtNs() + delayNs() - clock.nanoTime();
+            if (slot.needsCopies() && remainingNs > 0) {
+                arm(remainingNs);
+                return;
+            }
+            deferred.remove().sendToAll();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public void written(SlotWrite slot, SlotTarget spare) {
+        latency.add(slot.slowestPutNs());
+        for (int i = 0; i < disks.size(); i++) {
+            Disk disk = disks.get(i);
+            if (slot.isStoredIn(i)) {
+                disk.nextRestNs = ++disk.promptSlots >= PROMPT_SLOTS_TO_RECOVER ? 0 : disk.nextRestNs;
+                disk.promptSlots = Math.min(disk.promptSlots, PROMPT_SLOTS_TO_RECOVER);
+            } else if (disk.target != spare && !disk.target.hasBacklog()) {
+                disk.promptSlots = 0;
+                disk.restsUntilNs = clock.nanoTime() + disk.nextRestNs;
+                disk.nextRestNs = Math.min(MAX_REST_NS, Math.max(FIRST_REST_NS, 2 * disk.nextRestNs));
+            }
+        }
+    }
+
+    /** Another node has taken a position. */
+    void forget(int index) {
+        disks.get(index).nextRestNs = 0;
+        disks.get(index).restsUntilNs = clock.nanoTime();
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+}
