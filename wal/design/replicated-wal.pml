@@ -1,31 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0
  *
- * A Spin model of the replicated WAL: its owner, the three stores of its placement, and the brokers that take it over.
+ * A Spin model of the replicated WAL: its owner, the nodes that can hold its replicas, and the brokers that take it over.
  * ReplicatedWalSpinTest runs it; see tests/design/testing.md.
  *
- * A store is a position of the placement, and its state is relative to the mark that the quorum has recorded there. Incarnations
- * never repeat, so they need no numbers, and restarts and placement changes are unbounded. Any step can be delayed forever,
- * which covers lost messages and failed processes. The owner never learns that it is fenced.
+ * The placement is the set of marked nodes, at most three. A node's state is relative to the mark that the quorum has recorded for it.
+ * Incarnations never repeat, so they need no numbers, and restarts and placement changes are unbounded. Any step can be delayed forever,
+ * which covers lost messages and failed processes. It also covers every rule for the third copy: a slot can go to any two replicas, and
+ * to the third one later or never. The owner never learns that it is fenced.
  *
  * The model assumes that:
- *  - the three stores are different voters;
  *  - a replica orders puts and fences, so it confirms no put that an earlier fence response omitted;
  *  - a fence lasts as long as the incarnation;
  *  - the quorum never applies a placement change after a later one, or after the owner counts that store again;
- *  - a LOST store stays LOST when it restarts. Otherwise it counts as rolled back.
+ *  - a LOST store stays LOST when it restarts. Otherwise it counts as rolled back;
+ *  - no admission of a leaving node is still in flight when it finds that it has no mark. Otherwise it counts as a bad disk.
  */
 
 #ifndef SLOTS
 #define SLOTS 2      /* 1 or 2; all can be in flight */
 #endif
+#ifndef NODES
+#define NODES 3      /* 3 or 4 */
+#endif
 #ifndef BROKERS
 #define BROKERS 1    /* recovering brokers */
 #endif
 #ifndef BAD_DISKS
-#define BAD_DISKS 1  /* stores that can lose data; stores are symmetric, so these are the first ones */
+#define BAD_DISKS 1  /* nodes that can lose data, besides those that leave; nodes are symmetric, so these are the first ones */
 #endif
 #ifndef ROLLBACK
 #define ROLLBACK 1   /* whether they can lose it unnoticed */
+#endif
+#ifndef LATE_ADMISSION
+#define LATE_ADMISSION 0 /* 1 drops the last assumption */
 #endif
 #ifndef BUG
 #define BUG NO_BUG
@@ -39,12 +46,20 @@ mtype:bug = {
   STALE_CONFIRMATION,     /* the owner stops counting a store, but not for the slots in flight */
   EARLY_ADMISSION,        /* an admission does not wait for the trim */
   EARLY_WITHDRAWAL,       /* a withdrawal does not wait for the trim */
+  EARLY_REPLACEMENT,      /* a replacement by another node does not wait for the trim */
+  LEAVE_UNCOUNTED,        /* a node leaves as soon as the owner stops counting it */
+  LEAVE_SEALED,           /* a node leaves although a sealed WAL has its mark */
   FENCED_CHANGE,          /* the quorum accepts a placement from a fenced owner */
   NO_FENCE,               /* a store reports its slots without fencing the WAL */
   TRUST_RESTARTED,        /* RESTARTED counts as CURRENT */
   TRUST_LOST,             /* LOST counts as RESTARTED */
+  UNREACHABLE_IS_LOST,    /* a store that does not respond counts as LOST */
+  IGNORE_SPARE,           /* a takeover assumes that the third store has confirmed nothing */
+  ONLY_SEEN_TWICE,        /* a takeover assumes that two of the stores that respond have each acknowledged slot */
   ONLY_CURRENT,           /* only a CURRENT store refutes a pair */
-  NO_BUCKET_COPY,         /* a slot that was seen in one store is not copied */
+  NO_BUCKET_COPY,         /* no slot is copied */
+  NOTE_SENT,              /* a slot records how far the owner had sent, instead of acknowledged */
+  NOTE_COVERS_ITSELF,     /* the slot that records an acknowledgment is not copied either */
   OWN_END                 /* a broker ignores the end in the bucket */
 };
 
@@ -55,25 +70,28 @@ mtype = { CURRENT, RESTARTED, LOST };
 #define SLOT(n)         (1 << (n))
 #define BELOW(n)        (SLOT(n) - 1)
 #define RANGE(from, to) (BELOW(to) & ~BELOW(from))
-#define IN_ANY(set)     (set(0) | set(1) | set(2))
-#define IN_TWO(set)     (set(0) & set(1) | set(0) & set(2) | set(1) & set(2))
+#define IN_ANY(set)     (set(0) | set(1) | set(2) | set(3))
+#define IN_TWO(set)     ((set(0) | set(1)) & (set(2) | set(3)) | set(0) & set(1) | set(2) & set(3))
+#define COUNT(test)     (test(0) + test(1) + test(2) + test(3))
 #define NONE            255
 
 /* The quorum */
 bool ownerFenced;
 byte start;                  /* slots below it are uploaded and trimmed */
-bool marked[3] = true;
+bool marked[4];
 
 /* The replicas */
-mtype standing[3] = CURRENT;
-byte held[3];                /* slots on disk that the recorded incarnation wrote */
-bool fenced[3];              /* in memory only */
-byte responses[3];           /* put responses that were sent; each can arrive at any time, and more than once */
+mtype standing[4] = CURRENT;
+byte held[4];                /* slots on disk that the recorded incarnation wrote */
+bool fenced[4];              /* in memory only */
+byte responses[4];           /* put responses that were sent; each can arrive at any time, and more than once */
+byte leaver = NONE;          /* a node that has finished waiting, and is about to be destroyed */
 
 /* The owner */
-bool counted[3] = true;
-byte confirmed[3];
+bool counted[4];
+byte confirmed[4];
 byte acked;                  /* slots below it are acknowledged */
+byte note = NONE;            /* the value of acked that slot 1 records, once it is sent */
 
 /* The bucket */
 byte copied;
@@ -81,6 +99,7 @@ byte walEnd = NONE;
 
 hidden byte i, candidate;    /* used within one step only */
 
+#define MARKED(s)    marked[s]
 #define HELD(s)      held[s]
 #define CONFIRMED(s) confirmed[s]
 
@@ -90,6 +109,7 @@ hidden byte i, candidate;    /* used within one step only */
 hidden byte acknowledgedBelowEnd, readableBelowEnd, oneEnd, noNeedlessWait;
 #define CHECK(property, condition) property = (condition); assert(property)
 
+/* Any disk can be the bad one, before or after the takeover. So the sealed WAL is readable after the loss of any one disk in total. */
 inline checkEnd() {
   CHECK(acknowledgedBelowEnd, acked <= walEnd);
   CHECK(readableBelowEnd, walEnd == NONE || BAD_DISKS > 1 || !(RANGE(start, walEnd) & ~(IN_ANY(HELD) | copied)))
@@ -97,12 +117,15 @@ inline checkEnd() {
 
 /* ---- Stores ---- */
 
-#define ACCEPTS(n) (marked[s] && !fenced[s] && (standing[s] == CURRENT || BUG == UNCHECKED_PUT) \
+#define ACCEPTS(n) ((n == 0 || note != NONE) && marked[s] && !fenced[s] && (standing[s] == CURRENT || BUG == UNCHECKED_PUT) \
                     && (RANGE(start, SLOTS) & ~responses[s] & SLOT(n)))
 #define AWAITS(n)  (counted[s] && n >= acked && (responses[s] & ~confirmed[s] & SLOT(n)))
 #define IS_BAD     (marked[s] && s < BAD_DISKS)
 #define MAY_CHANGE (!counted[s] && (!ownerFenced || BUG == FENCED_CHANGE))
 #define IS_TRIMMED (!(confirmed[s] & RANGE(start, acked)))
+#define MAY_LEAVE  (!marked[s] || BUG == LEAVE_UNCOUNTED && !counted[s] || BUG == LEAVE_SEALED && walEnd != NONE)
+#define STAYS(t)   (t != leaver || LATE_ADMISSION)
+#define MAY_MOVE_TO(t) (t < NODES && MAY_CHANGE && marked[s] && (IS_TRIMMED || BUG == EARLY_REPLACEMENT) && !marked[t] && STAYS(t))
 
 inline put(n) {
   held[s] = held[s] | SLOT(n);
@@ -117,12 +140,17 @@ inline restart(newStanding, keptSlots) {
 }
 
 /* The quorum records another mark, or none. Reads no longer find the slots of the previous one, and the owner ignores its responses. */
-inline record(hasMark) {
-  marked[s] = hasMark;
-  standing[s] = CURRENT;
-  held[s] = 0;
-  fenced[s] = false;
-  responses[s] = (BUG == STALE_RESPONSE -> responses[s] : 0)
+inline record(t, hasMark) {
+  marked[t] = hasMark;
+  standing[t] = CURRENT;
+  held[t] = 0;
+  fenced[t] = false;
+  responses[t] = (BUG == STALE_RESPONSE -> responses[t] : 0)
+}
+
+inline moveTo(t) {
+  record(s, false);
+  record(t, true)
 }
 
 proctype store(byte s) {
@@ -145,11 +173,21 @@ proctype store(byte s) {
        confirmed[s] = confirmed[s] & BELOW((BUG == STALE_CONFIRMATION -> SLOTS : acked)) }
 
   /* Withdrawal */
-  :: d_step { MAY_CHANGE && marked[s] && (IS_TRIMMED || BUG == EARLY_WITHDRAWAL) -> record(false) }
+  :: d_step { MAY_CHANGE && marked[s] && (IS_TRIMMED || BUG == EARLY_WITHDRAWAL) -> record(s, false) }
 
-  /* Admission of a new incarnation or of another voter: neither has slots under its mark. An incarnation that returns after a
-     withdrawal, with its slots and delayed responses, is this step followed by puts. An outdated mark is this step and a restart. */
-  :: d_step { MAY_CHANGE && (IS_TRIMMED || BUG == EARLY_ADMISSION) -> record(true) }
+  /* Admission of a new incarnation, or of a node to a withdrawn position: neither has slots under its mark. An incarnation that returns
+     after a withdrawal, with its slots and delayed responses, is this step followed by puts. An outdated mark is this step and a restart. */
+  :: d_step { MAY_CHANGE && (marked[s] || COUNT(MARKED) < 3) && STAYS(s) && (IS_TRIMMED || BUG == EARLY_ADMISSION) -> record(s, true) }
+
+  /* Replacement by the node that is not in the placement */
+  :: d_step { MAY_MOVE_TO(0) -> moveTo(0) }
+  :: d_step { MAY_MOVE_TO(1) -> moveTo(1) }
+  :: d_step { MAY_MOVE_TO(2) -> moveTo(2) }
+  :: d_step { MAY_MOVE_TO(3) -> moveTo(3) }
+
+  /* Any node can leave, in addition to the bad disks. It waits until it has no mark, and is destroyed. A new node takes its number. */
+  :: d_step { NODES > 3 && leaver == NONE && MAY_LEAVE -> leaver = s }
+  :: d_step { leaver == s -> leaver = NONE; restart((marked[s] -> LOST : CURRENT), 0) }
 
   /* The owner learns that the quorum has recorded the store, possibly after it was fenced. */
   :: d_step { marked[s] && !counted[s] -> counted[s] = true }
@@ -160,15 +198,17 @@ proctype store(byte s) {
 
 proctype owner() {
   do
+  :: d_step { SLOTS > 1 && note == NONE -> note = (BUG == NOTE_SENT -> 1 : acked) }
   :: d_step { (BUG == ONE_COPY -> IN_ANY(CONFIRMED) : IN_TWO(CONFIRMED)) & SLOT(acked) -> acked++; checkEnd() }
 
   /* A trim. Replicas delete the slot at the earliest possible time. */
   :: d_step { !ownerFenced && start < acked ->
-       for (i : 0 .. 2) {
+       for (i : 0 .. 3) {
          held[i] = held[i] & ~SLOT(start);
          responses[i] = responses[i] & ~SLOT(start);
          confirmed[i] = confirmed[i] & ~SLOT(start)
        }
+       note = 1; /* It no longer matters. */
        start++ }
 
   :: d_step { !ownerFenced -> ownerFenced = true }
@@ -178,19 +218,23 @@ proctype owner() {
 /* ---- Takeover ---- */
 
 #define SEEN(s)       seen[s]
-#define FIRST_GAP     ((BELOW(start) | IN_ANY(SEEN)) & SLOT(0) -> ((BELOW(start) | IN_ANY(SEEN)) & SLOT(1) -> 2 : 1) : 0)
-#define SEEN_ONCE     (RANGE(start, FIRST_GAP) & ~IN_TWO(SEEN))
+#define KNOWN         (BELOW(start) | (BUG == ONLY_SEEN_TWICE -> IN_TWO(SEEN) : IN_ANY(SEEN)))
+#define FIRST_GAP     (KNOWN & SLOT(0) -> (KNOWN & SLOT(1) -> 2 : 1) : 0)
 #define IS_PENDING(s) (marked[s] && !report[s])
+
+/* A slot whose acknowledgment a later slot records was synced by two disks, even if only one of them has responded. */
+#define NOTED         (IN_ANY(SEEN) & SLOT(1) -> (BUG == NOTE_COVERS_ITSELF && note > 0 -> 2 : note) : 0)
+#define TO_COPY       (RANGE(start, FIRST_GAP) & ~IN_TWO(SEEN) & ~BELOW(NOTED))
 
 /* Every store that has responded lacks the first gap. A pair is refuted if the owner can never have both confirmations of it. */
 #define IS_CURRENT(s) (report[s] == CURRENT || BUG == TRUST_RESTARTED && report[s] == RESTARTED)
 #define IS_LOST(s)    (report[s] == LOST && BUG != TRUST_LOST)
-#define REFUTED(a, b) (!marked[a] || !marked[b] || IS_CURRENT(a) || IS_CURRENT(b) \
+#define REFUTED(a, b) (!marked[a] || !marked[b] || IS_CURRENT(a) || IS_CURRENT(b) || BUG == IGNORE_SPARE && b == 2 \
                        || report[a] && report[b] && !(IS_LOST(a) && IS_LOST(b)) && BUG != ONLY_CURRENT)
-#define MAY_END       (REFUTED(0, 1) && REFUTED(0, 2) && REFUTED(1, 2))
+#define MAY_END       (REFUTED(0, 1) && REFUTED(0, 2) && REFUTED(1, 2) && REFUTED(0, 3) && REFUTED(1, 3) && REFUTED(2, 3))
 
 /* Two CURRENT stores must suffice, and so must all marked stores unless two are LOST. */
-#define REPORTS(kind) ((report[0] == kind) + (report[1] == kind) + (report[2] == kind))
+#define REPORTS(kind) ((report[0] == kind) + (report[1] == kind) + (report[2] == kind) + (report[3] == kind))
 #define MUST_END      (REPORTS(CURRENT) >= 2 || !IN_ANY(IS_PENDING) && REPORTS(LOST) < 2)
 
 /* A fence in another incarnation than the recorded one is omitted, because the next restart would forget it. */
@@ -203,20 +247,22 @@ inline fence(s) {
 
 /* One attempt. It starts after the owner is fenced, when the placement and the start no longer change. */
 proctype broker() {
-  mtype report[3];
-  byte seen[3];
+  mtype report[4];
+  byte seen[4];
   do
   :: d_step { ownerFenced && IS_PENDING(0) -> fence(0) }
   :: d_step { ownerFenced && IS_PENDING(1) -> fence(1) }
   :: d_step { ownerFenced && IS_PENDING(2) -> fence(2) }
+  :: d_step { ownerFenced && IS_PENDING(3) -> fence(3) }
+  :: d_step { ownerFenced && IS_PENDING(1) && BUG == UNREACHABLE_IS_LOST -> report[1] = LOST }
 
-  /* The broker copies the slots that it saw once, which must still exist, and writes the end with put-if-absent. */
-  :: d_step { ownerFenced && MAY_END && !(SEEN_ONCE & ~IN_ANY(HELD)) ->
-       copied = copied | (BUG == NO_BUCKET_COPY -> 0 : SEEN_ONCE);
+  /* The broker copies the slots that may have only one copy, which must still exist, and writes the end with put-if-absent. */
+  :: d_step { ownerFenced && MAY_END && !(TO_COPY & ~IN_ANY(HELD)) ->
+       copied = copied | (BUG == NO_BUCKET_COPY -> 0 : TO_COPY);
        candidate = (walEnd == NONE || BUG == OWN_END -> FIRST_GAP : walEnd);
        CHECK(oneEnd, walEnd == NONE || walEnd == candidate);
        walEnd = candidate;
-       for (i : 0 .. 2) { report[i] = 0; seen[i] = 0 }
+       for (i : 0 .. 3) { report[i] = 0; seen[i] = 0 }
        checkEnd() }
      break
   od;
@@ -225,7 +271,12 @@ proctype broker() {
 
 init {
   atomic {
+    d_step { for (i : 0 .. 2) { marked[i] = true; counted[i] = true } }
     run store(0); run store(1); run store(2); run owner(); run broker();
+    if
+    :: NODES == 4 -> run store(3)
+    :: else
+    fi;
     if
     :: BROKERS == 2 -> run broker()
     :: else

@@ -36,7 +36,13 @@ class ReplicatedWalSpinTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-DSLOTS=2", "-DSLOTS=1 -DBROKERS=2", "-DSLOTS=1 -DBAD_DISKS=3 -DROLLBACK=0"})
+    @ValueSource(
+            strings = {
+                "-DSLOTS=2",
+                "-DSLOTS=1 -DNODES=4",
+                "-DSLOTS=1 -DBROKERS=2",
+                "-DSLOTS=1 -DBAD_DISKS=3 -DROLLBACK=0"
+            })
     void thePropertiesHoldInEveryState(String options) throws Exception {
         assertThat(search(options, "-O1"))
                 .contains("Full statespace search", "errors: 0")
@@ -51,16 +57,35 @@ class ReplicatedWalSpinTest {
         "STALE_CONFIRMATION, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "EARLY_ADMISSION, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "EARLY_WITHDRAWAL, acknowledgedBelowEnd, -DBAD_DISKS=0",
+        "EARLY_REPLACEMENT, acknowledgedBelowEnd, -DBAD_DISKS=0 -DNODES=4",
+        "LEAVE_UNCOUNTED, readableBelowEnd, -DBAD_DISKS=1 -DNODES=4",
+        "LEAVE_SEALED, readableBelowEnd, -DBAD_DISKS=1 -DNODES=4",
         "FENCED_CHANGE, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "NO_FENCE, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "TRUST_RESTARTED, acknowledgedBelowEnd, -DBAD_DISKS=1",
         "TRUST_LOST, acknowledgedBelowEnd, -DBAD_DISKS=2 -DROLLBACK=0",
+        "UNREACHABLE_IS_LOST, acknowledgedBelowEnd, -DBAD_DISKS=1",
+        "IGNORE_SPARE, acknowledgedBelowEnd, -DBAD_DISKS=0",
+        "ONLY_SEEN_TWICE, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "ONLY_CURRENT, noNeedlessWait, -DBAD_DISKS=0",
         "NO_BUCKET_COPY, readableBelowEnd, -DBAD_DISKS=1",
         "OWN_END, oneEnd, -DBAD_DISKS=0 -DBROKERS=2"
     })
     void aPlantedBugIsFound(String bug, String property, String options) throws Exception {
         assertThat(search("-DSLOTS=1 -DBUG=" + bug + " " + options, "-O0")).contains("assertion violated " + property);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NOTE_SENT", "NOTE_COVERS_ITSELF"})
+    void aPlantedBugInTheNoteOfAcknowledgmentsIsFound(String bug) throws Exception {
+        assertThat(search("-DSLOTS=2 -DBUG=" + bug, "-O0")).contains("assertion violated readableBelowEnd");
+    }
+
+    /** This is a limit of the protocol: a node that is admitted after it has finished waiting counts as a bad disk. */
+    @Test
+    void aLateAdmissionOfALeavingNodeAndABadDiskCanLoseASlot() throws Exception {
+        assertThat(search("-DSLOTS=1 -DNODES=4 -DLATE_ADMISSION=1", "-O0"))
+                .contains("assertion violated readableBelowEnd");
     }
 
     /** This is a limit of the protocol: a rollback looks like a restart. */
