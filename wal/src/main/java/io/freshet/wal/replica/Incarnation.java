@@ -91,7 +91,7 @@ final class Incarnation {
     void requireWritable(Replica.Key key) {
         if (!key.mark().equals(mark)) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The voter has restarted, and is used again after the next upload");
+                    ErrorKind.UNAVAILABLE, "The node has restarted, and is used again after the next upload");
         }
         if (wal(key).isFenced) {
             throw new FreshetException(ErrorKind.FENCED, "The WAL has been taken over");

@@ -162,7 +162,7 @@ public final class LocalReplica implements Replica {
 
     private Incarnation open() throws IOException {
         if (isClosed) {
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "The voter is shutting down");
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "The node is shutting down");
         }
         Incarnation open = incarnation;
         if (open == null) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One voter's store for the slots of all replicated WALs. Thread-safe; never blocks. Futures fail with UNAVAILABLE if the voter or its
- * disk is, and with MISSING if the node is not a voter.
+ * One node's store for the slots of all replicated WALs. Thread-safe; never blocks. Futures fail with UNAVAILABLE if the node or its
+ * disk is, and with MISSING if the node is not in the cluster.
  */
 public interface Replica {
     /** Fails unless the replica accepts writes. */
@@ -34,7 +34,7 @@ public interface Replica {
     record Key(int brokerId, long walEpoch, String mark) {}
 
     /**
-     * @param rack empty if the voter has none
+     * @param rack empty if the node has none
      * @param isSaturated whether the disk has recently limited the throughput
      * @param isLeaving whether the node is shutting down, and waits for the owners to stop using its replica
      */

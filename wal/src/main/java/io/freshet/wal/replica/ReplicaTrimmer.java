@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** Discards the slots that the quorum no longer needs, by the voter's own copy of the metadata. Thread-safe; never blocks. */
+/** Discards the slots that the quorum no longer needs, by the node's own copy of the metadata. Thread-safe; never blocks. */
 public final class ReplicaTrimmer implements Runnable {
     public static final long PERIOD_MS = 1_000;
 

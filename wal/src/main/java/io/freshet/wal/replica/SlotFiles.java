@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class SlotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SlotFiles.class);
 
-    /** The metadata log is usually on the same disk, and a voter stops if it cannot write that. */
+    /** The metadata log is usually on the same disk, and a node stops if it cannot write that. */
     private static final long RESERVED_BYTES = 256L << 20;
 
     private static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
@@ -52,7 +52,7 @@ final class SlotFiles {
             SlotFile file = SlotFile.open(parts.disk(), name).orElse(null);
             if (file != null && !add(file).recover(visitor)) {
                 LOG.warn(
-                        "File {} of the WAL replica {} is damaged. The other voters have its records; check the disk",
+                        "File {} of the WAL replica {} is damaged. Other nodes have its records; check the disk",
                         name,
                         parts.disk());
                 damaged.add(file.mark());
