@@ -37,6 +37,23 @@ class TakeoverTest {
     }
 
     @Test
+    void recordsThatMayHaveOneCopyLeftAreUploadedAtOnce() {
+        cluster.expressUris = List.of("sim://a", "sim://b", "sim://c");
+        Broker a = cluster.startWithStreams(1, 3);
+        Broker b = cluster.start(2);
+        append(5);
+        a.die();
+        cluster.sim.advance(1_500);
+
+        cluster.owners.values().forEach(b::take);
+        cluster.sim.advance(500);
+
+        assertThat(cluster.owners.values())
+                .allMatch(owner ->
+                        cluster.metadata.stream(owner.streamId()).orElseThrow().endOffset() == owner.endOffset());
+    }
+
+    @Test
     void othersServeWhatADeadBrokerAcknowledgedAndGoOn() {
         Broker a = cluster.startWithStreams(1, 6);
         Broker b = cluster.start(2);

@@ -3,12 +3,14 @@ package io.freshet.storage.fake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.StreamLog.StreamRead;
 import io.freshet.storage.StreamStorage;
 import io.freshet.storage.format.SlotObjects;
+import io.freshet.wal.express.WalStoreOwner;
 import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.WalReclaim;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** Several brokers with S3 lanes over one store and one quorum, in one virtual time. */
@@ -45,6 +48,10 @@ public final class TakeoverCluster {
     /** Whether brokers run a second lane on a device of their own, called block. */
     public boolean hasBlockLanes;
 
+    /** With three, brokers run an express WAL instead of the S3 WAL. */
+    public List<String> expressUris = List.of();
+
+    private final Map<String, TestObjectStore> expressStores = new TreeMap<>();
     private final Map<Integer, FakeWal.Device> devices = new TreeMap<>();
     public StorageConfig config = StorageConfig.defaults()
             .withUpload(64 * MIB, 3_600_000)
@@ -143,7 +150,15 @@ public final class TakeoverCluster {
             this.epoch = quorum.register(id);
             metadata.registerBroker(id, epoch);
             this.registry = quorum.client(kill);
-            this.lane = S3Wal.open(s3Config(), kill.guard(store), registry, slots, services);
+            this.lane = S3Wal.open(s3Config(), stores(), expressUris, registry, slots, services);
+        }
+
+        private WalStores stores() {
+            return new WalStores(
+                    kill.guard(store),
+                    uri -> expressStores.computeIfAbsent(uri, any -> new TestObjectStore(sim)),
+                    new WalStoreOwner("cluster", new UUID(1, 1), quorum::wals),
+                    0);
         }
 
         private S3WalConfig s3Config() {
@@ -151,7 +166,7 @@ public final class TakeoverCluster {
             S3WalConfig.Batching batching = defaults.batching();
             return new S3WalConfig(
                     id,
-                    epoch,
+                    expressUris.isEmpty() ? epoch : WalEpochs.express(epoch),
                     new S3WalConfig.Batching(
                             1 << 20,
                             batching.minAgeMs(),
@@ -166,8 +181,7 @@ public final class TakeoverCluster {
 
         void open() {
             S3Wal wal = sim.await(lane);
-            SealedWals sealed = new SealedWals(
-                    SealedWals.Bounds.DEFAULT, WalStores.of(kill.guard(store)), quorum, registry, slots, services);
+            SealedWals sealed = new SealedWals(SealedWals.Bounds.DEFAULT, stores(), quorum, registry, slots, services);
             storage = StreamStorage.open(
                     config,
                     new StorageParts(
@@ -183,17 +197,11 @@ public final class TakeoverCluster {
                             id,
                             epoch));
             new WalSealer(
-                    new WalSealer.Config(id, 250, 1_000, 30_000),
-                    quorum,
-                    quorum,
-                    WalStores.of(kill.guard(store)),
-                    registry,
-                    slots,
-                    services);
+                    new WalSealer.Config(id, 250, 1_000, 30_000), quorum, quorum, stores(), registry, slots, services);
             new WalReclaim(
                     new WalReclaim.Config(1_000, FENCE_RETENTION_MS),
                     new WalReclaim.Parts(
-                            WalStores.of(kill.guard(store)),
+                            stores(),
                             slots,
                             quorum,
                             registry,

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
 import io.freshet.common.stream.StreamState;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
@@ -145,7 +146,13 @@ public final class WalQuorum implements WalCatalog, WalOwners {
 
         @Override
         public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
-            throw new UnsupportedOperationException("These tests use only the cluster's object store");
+            return command("place WAL", () -> {
+                requirePresent(brokerId, WalEpochs.registration(walEpoch));
+                wals.putIfAbsent(
+                        new Key(brokerId, walEpoch),
+                        new WalState(brokerId, walEpoch, 0, WalState.NOT_SEALED, placement));
+                return null;
+            });
         }
 
         @Override
@@ -157,7 +164,10 @@ public final class WalQuorum implements WalCatalog, WalOwners {
                 if (wal == null || (former != null && !former.equals(seal))) {
                     throw new FreshetException(ErrorKind.INVALID, "Sealed otherwise: " + former + ", now " + seal);
                 }
-                wals.put(key, new WalState(seal.brokerId(), seal.brokerEpoch(), wal.startSlot(), seal.endSlot()));
+                wals.put(
+                        key,
+                        new WalState(
+                                seal.brokerId(), seal.brokerEpoch(), wal.startSlot(), seal.endSlot(), wal.placement()));
                 return null;
             });
         }
@@ -176,13 +186,18 @@ public final class WalQuorum implements WalCatalog, WalOwners {
                     return null;
                 }
                 if (!wal.isSealed()) {
-                    requirePresent(brokerId, brokerEpoch);
+                    requirePresent(brokerId, wal.registration());
                 } else if (startSlot > wal.startSlot()) {
                     requireFreeable(wal, seals.get(key), startSlot);
                 }
                 wals.put(
                         key,
-                        new WalState(brokerId, brokerEpoch, Math.max(startSlot, wal.startSlot()), wal.sealedEndSlot()));
+                        new WalState(
+                                brokerId,
+                                brokerEpoch,
+                                Math.max(startSlot, wal.startSlot()),
+                                wal.sealedEndSlot(),
+                                wal.placement()));
                 return null;
             });
         }
