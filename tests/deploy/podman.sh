@@ -121,7 +121,7 @@ test_compose() {
 
   host kafka-topics.sh localhost:9092 --create --topic numbers --partitions 6
   lane() { host kafka-configs.sh localhost:9092 --describe --all --topic numbers | grep -om 1 'wal.lane=[a-z0-9]*' | head -n 1; }
-  expect 'new volumes use the replicated WAL' wal.lane=express "$(lane)"
+  expect 'new volumes use the replicated WAL' wal.lane=replicated "$(lane)"
   produce() { seq "$2" "$3" | sed 's/.*/&\t&/' | host kafka-console-producer.sh "$1" --topic numbers --reader-property parse.key=true; }
   produce localhost:9092 1 100
   guide 'Kill a broker'

@@ -257,6 +257,10 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
 
     @Override
     public String toString() {
-        return WalEpochs.describe(brokerId, epoch);
+        return places.isEmpty()
+                ? WalEpochs.describe(brokerId, epoch)
+                : new WalPlacement(
+                                version, places.stream().map(WalPlace::recorded).toList())
+                        .describe(brokerId, epoch);
     }
 }

@@ -158,7 +158,7 @@ final class PlacedWals implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     main.describe() + " is a copy or another address of " + home
-                            + ", whose " + WalEpochs.describe(name.brokerId(), name.epoch()) + " is stored in "
+                            + ", whose " + placement.describe(name.brokerId(), name.epoch()) + " is stored in "
                             + String.join(", ", originals)
                             + ". Continuing would fence and delete slots in these stores. If no cluster runs on " + home
                             + " any more, " + (usesOtherUris ? "retry" : "run bin/freshet storage restore")

@@ -110,11 +110,12 @@ public final class WalEnding {
     }
 
     private static StorageResponses.Wal requireAbandoned(NodeStorage node, ObjectKeys.Slot slot) {
-        String name = "The " + WalEpochs.describe(slot.brokerId(), slot.brokerEpoch());
         StorageResponses.Wal wal = node.wals().stream()
                 .filter(known -> known.brokerId() == slot.brokerId() && known.brokerEpoch() == slot.brokerEpoch())
                 .findFirst()
-                .orElseThrow(() -> invalid(name + " is unknown to the cluster or already retired. Check the key"));
+                .orElseThrow(() -> invalid("The " + WalEpochs.describe(slot.brokerId(), slot.brokerEpoch())
+                        + " is unknown to the cluster or already retired. Check the key"));
+        String name = "The " + new WalPlacement(0, wal.stores()).describe(wal.brokerId(), wal.brokerEpoch());
         if (wal.ownerAlive()) {
             throw invalid(name
                     + " belongs to a running broker, which uploads its records from memory. Leave the broker running");

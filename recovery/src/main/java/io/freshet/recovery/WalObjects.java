@@ -32,7 +32,7 @@ public final class WalObjects {
     private static Optional<List<String>> describePlacement(OpenStore store, PlacedWals.Name wal) {
         return store.await(WalNotes.readPlacement(store.writable(), wal.brokerId(), wal.epoch()))
                 .map(placement -> Stream.concat(
-                                Stream.of("Stores of the " + WalEpochs.describe(wal.brokerId(), wal.epoch())
+                                Stream.of("Stores of the " + placement.describe(wal.brokerId(), wal.epoch())
                                         + ", version " + placement.version() + ":"),
                                 placement.stores().stream()
                                         .map(own -> "  " + own.uri()

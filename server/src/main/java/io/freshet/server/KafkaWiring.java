@@ -382,8 +382,8 @@ final class KafkaWiring {
         LOG.warn(
                 "Topic {} is configured with WAL lane {}, which is not enabled on this broker; using {}",
                 topic,
-                lane,
-                config.wal().defaultLane());
+                config.wal().setting(lane),
+                config.wal().setting(config.wal().defaultLane()));
         return config.wal().defaultLane();
     }
 

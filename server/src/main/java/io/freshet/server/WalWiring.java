@@ -104,7 +104,7 @@ public final class WalWiring {
         }
         if (settings.runs(WalKeys.EXPRESS)) {
             short level = settings.isReplicated() ? FreshetVersion.REPLICATED_WAL : FreshetVersion.WAL_STORES;
-            requireLevel(image, level, "The lane express in " + WalKeys.WAL_LANES);
+            requireLevel(image, level, "The lane " + settings.setting(WalKeys.EXPRESS) + " in " + WalKeys.WAL_LANES);
         }
         if (!settings.urisOf(WalKeys.S3).isEmpty()) {
             requireLevel(image, FreshetVersion.WAL_STORES, WalKeys.WAL_S3_URI);
@@ -159,14 +159,14 @@ public final class WalWiring {
         }
         return express.stores().stream()
                 .filter(store -> !store.isAvailable())
-                .map(store -> "the " + describe(WalKeys.EXPRESS) + " has no spare store, because " + store.uri()
-                        + " is unavailable: " + store.problem())
+                .map(store -> "the " + settings.describe(WalKeys.EXPRESS) + " has no spare store, because "
+                        + store.uri() + " is unavailable: " + store.problem())
                 .toList();
     }
 
     private Optional<String> stall(String lane) {
         String what = lane.equals(WalKeys.EXPRESS)
-                ? "the " + describe(lane) + " is waiting for its stores: "
+                ? "the " + settings.describe(lane) + " is waiting for its stores: "
                 : "the S3 WAL is waiting for the object store: ";
         return Optional.ofNullable(slotWals.get(lane)).flatMap(S3Wal::stalledBy).map(why -> what + why.getMessage());
     }
@@ -188,7 +188,7 @@ public final class WalWiring {
         });
         SlotWalParts parts = new SlotWalParts(blockWal.fitted(), stores, registry, brokerEpoch);
         if (settings.opensS3(!registry.wals(config.nodeId()).isEmpty())) {
-            hintAtUnnamed(WalKeys.S3, "the metadata lists S3 or express WALs from earlier runs");
+            hintAtUnnamed(WalKeys.S3, "the metadata lists replicated, S3 or express WALs from earlier runs");
             lanes.add(slotLane(WalKeys.S3, parts, opened));
         }
         if (settings.runs(WalKeys.EXPRESS)) {
@@ -243,13 +243,14 @@ public final class WalWiring {
 
     private StorageParts.Lane slotLane(String lane, SlotWalParts parts, OpenedParts opened) {
         ExecutorService executor = Threads.pool("freshet-wal-" + lane, S3_THREADS, S3_QUEUE);
-        opened.add(describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
+        opened.add(settings.describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
         return new StorageParts.Lane(
                 lane,
                 // A slot's last response releases its payloads.
                 visitor -> openSlotWal(lane, parts, untilStopped(executor, Runnable::run)),
                 Optional.empty(),
-                config.partitionBytes());
+                config.partitionBytes(),
+                settings.setting(lane));
     }
 
     /** A request to an unavailable store can end after the threads have stopped. Its task then goes to {@code afterStop}. */
@@ -266,13 +267,6 @@ public final class WalWiring {
         };
     }
 
-    private String describe(String lane) {
-        if (!lane.equals(WalKeys.EXPRESS)) {
-            return "S3 WAL";
-        }
-        return settings.isReplicated() ? "replicated WAL" : "express WAL";
-    }
-
     /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */
     private WriteAheadLog openSlotWal(String lane, SlotWalParts parts, Executor executor) {
         WalPacing pacing = parts.fitted.pacing(config.kafka(), lane);
@@ -284,7 +278,7 @@ public final class WalWiring {
                 parts.fitted.capacityBytes(lane),
                 config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
         S3Wal opened = Waiting.indefinitely(
-                "the opening of the " + describe(lane),
+                "the opening of the " + settings.describe(lane),
                 S3Wal.open(
                         walConfig,
                         parts.stores,

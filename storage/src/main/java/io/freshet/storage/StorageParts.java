@@ -73,11 +73,17 @@ public record StorageParts(
     /**
      * A WAL lane.
      *
-     * @param name what topics call it
+     * @param name what streams and metrics call it
      * @param reopener replaces the lane's WAL when it has failed; without one the lane stays failed
      * @param maxStreamBytes a stream's appends are rejected while a takeover of its records would need this much memory
+     * @param displayName what messages call it
      */
-    public record Lane(String name, WalOpener opener, Optional<WalReopener> reopener, long maxStreamBytes) {
+    public record Lane(
+            String name, WalOpener opener, Optional<WalReopener> reopener, long maxStreamBytes, String displayName) {
+        public Lane(String name, WalOpener opener, Optional<WalReopener> reopener, long maxStreamBytes) {
+            this(name, opener, reopener, maxStreamBytes, name);
+        }
+
         public Lane(String name, WalOpener opener, Optional<WalReopener> reopener) {
             this(name, opener, reopener, Long.MAX_VALUE);
         }

@@ -268,7 +268,7 @@ public final class StreamStorage implements AutoCloseable {
     public Map<String, FreshetException> failedLanes() {
         Map<String, FreshetException> failed = new TreeMap<>();
         for (WalLane lane : lanes.all()) {
-            lane.failure().ifPresent(cause -> failed.put(lane.name(), cause));
+            lane.failure().ifPresent(cause -> failed.put(lane.displayName(), cause));
         }
         return failed;
     }

@@ -40,5 +40,5 @@ public record BrokerStatus(
 
     /** What to do about a WAL that cannot fail over. */
     public static final String FAILOVER_ADVICE =
-            "For automatic failover, use the replicated WAL (wal.lanes=express,s3 and wal.lane=express, with three or more voters and freshet.version 6) or the S3 WAL (wal.lanes=s3 and wal.lane=s3), or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
+            "For automatic failover, use the replicated WAL (wal.lanes=replicated,s3 and wal.lane=replicated, with three or more voters and freshet.version 6) or the S3 WAL (wal.lanes=s3 and wal.lane=s3), or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
 }

@@ -86,7 +86,7 @@ public final class FreshetMeters {
                         freshet_wal_s3_sealed_freed_total | | Sealed WALs whose slots were deleted
                         freshet_wal_s3_sealed_retired_total | | Sealed WALs removed from the metadata
                         """),
-                MetricGroup.of("Express WAL", """
+                MetricGroup.of("Replicated and express WALs", """
                         freshet_wal_express_stores_available | | Stores that receive copies of slots: 3 normally, and at least 2 for writes to succeed
                         freshet_wal_replicas_saturated | | Stores of the replicated WAL whose disks lack IOPS or throughput
                         freshet_wal_replica_disk_bytes | | Disk space that this voter uses for the replicated WAL

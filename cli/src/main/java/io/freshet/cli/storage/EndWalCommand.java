@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "end-wal",
         description = {
-            "Ends the S3 or express WAL of a failed broker at a slot (a WAL object) that is lost or damaged, or whose stores cannot be restored.",
+            "Ends the replicated, S3 or express WAL of a failed broker at a slot (a WAL object) that is lost or damaged, or whose stores cannot be restored.",
             "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written."
         },
         mixinStandardHelpOptions = true)
@@ -60,7 +60,8 @@ final class EndWalCommand implements Callable<Integer> {
 
     @Option(
             names = "--assume-stopped",
-            description = "End an express WAL even if its stores show no reason why brokers cannot take it over.")
+            description =
+                    "End a replicated or express WAL even if its stores show no reason why brokers cannot take it over.")
     boolean assumeStopped;
 
     @Mixin

@@ -2,7 +2,7 @@
 package io.freshet.common.stream;
 
 /**
- * The epoch in the name of a WAL. The S3 WAL of a registration has the broker epoch itself. Its express WAL has the broker epoch
+ * The epoch in the name of a WAL. The S3 WAL of a registration has the broker epoch itself. Its replicated or express WAL has the broker epoch
  * with bit 52 set, so that both WALs of a registration have their own keys, seals and rows. The result is still exact in JSON.
  */
 public final class WalEpochs {
@@ -29,9 +29,9 @@ public final class WalEpochs {
         return isExpress(walEpoch) ? "express" : "s3";
     }
 
-    /** For messages, such as {@code express WAL of broker 1 epoch 17}. */
+    /** For messages where the placement is not known. Otherwise, {@link WalPlacement#describe} is exact. */
     public static String describe(int brokerId, long walEpoch) {
-        return (isExpress(walEpoch) ? "express" : "S3") + " WAL of broker " + brokerId + " epoch "
+        return (isExpress(walEpoch) ? "replicated or express" : "S3") + " WAL of broker " + brokerId + " epoch "
                 + registration(walEpoch);
     }
 }

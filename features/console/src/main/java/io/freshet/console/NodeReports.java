@@ -88,6 +88,7 @@ final class NodeReports {
      * @param diskBytes those that are in this broker's disk cache and not in memory
      * @param cached where those are, in offset order
      * @param oldestMs time of the oldest record that an object holds; −1 if none does
+     * @param wal the {@code lane} as users know it, which differs for the replicated WAL; null from release 0.5.0
      */
     record Partition(
             int partition,
@@ -102,7 +103,8 @@ final class NodeReports {
             List<CachedRange> cached,
             int segments,
             long oldestMs,
-            String lane) {}
+            String lane,
+            @Nullable String wal) {}
 
     /** The groups that the broker coordinates. */
     record Groups(List<GroupLag> groups) {}

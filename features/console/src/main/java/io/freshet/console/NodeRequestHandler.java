@@ -12,6 +12,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ManifestSummary;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.WalLanes;
 import io.freshet.protocol.ConnectedClient;
 import io.freshet.storage.CachedRange;
 import io.freshet.wal.slot.StoreStatus;
@@ -193,7 +194,13 @@ public final class NodeRequestHandler implements AutoCloseable {
                 largest(cached),
                 Math.toIntExact(manifest.segmentCount()),
                 oldestMs,
-                partition.stream().lane());
+                partition.stream().lane(),
+                WalLanes.setting(partition.stream().lane(), isReplicated()));
+    }
+
+    private boolean isReplicated() {
+        return sources.metadata.manifests().wals(sources.nodeId).stream()
+                .anyMatch(wal -> !wal.isSealed() && wal.placement().isReplicated());
     }
 
     private static long bytes(List<CachedRange> ranges, boolean isOnDisk) {

@@ -55,7 +55,7 @@ final class WalCommands {
         }
         boolean mayMove = wal.placement().isReplicated() && placement.isReplicated();
         if (!mayMove && !uris(wal.placement()).equals(uris(placement))) {
-            throw invalid(name(brokerId, walEpoch) + " was opened with other stores; re-register to change them");
+            throw invalid(name(wal) + " was opened with other stores; re-register to change them");
         }
         if (placement.version() <= wal.placement().version()) {
             return unchanged();
@@ -75,7 +75,7 @@ final class WalCommands {
         if (wals.isBelowRetired(brokerId, brokerEpoch) || (wal != null && wal.isSealed())) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    name(brokerId, brokerEpoch)
+                    (wal == null ? name(brokerId, brokerEpoch) : name(wal))
                             + " is sealed or retired because another process has taken it over; re-register and open a"
                             + " WAL with the new epoch");
         }
@@ -85,7 +85,7 @@ final class WalCommands {
     static Decision<Boolean> seal(Speculation state, WalSeal seal) {
         WalView wals = state.manifests().wals();
         WalState wal = wals.wal(seal.brokerId(), seal.brokerEpoch());
-        String name = name(seal.brokerId(), seal.brokerEpoch());
+        String name = wal == null ? name(seal.brokerId(), seal.brokerEpoch()) : name(wal);
         if (wal == null) {
             throw invalid(name + " was never opened or is already retired; reload the list of WALs");
         }
@@ -149,7 +149,7 @@ final class WalCommands {
      * and only when all that it holds is in objects.
      */
     private static void requireFreeable(Speculation state, WalState wal, long startSlot) {
-        String name = name(wal.brokerId(), wal.brokerEpoch());
+        String name = name(wal);
         if (startSlot <= wal.startSlot()) {
             return;
         }
@@ -177,12 +177,11 @@ final class WalCommands {
             return unchanged();
         }
         if (!wal.isSealed()) {
-            throw invalid(
-                    name(brokerId, brokerEpoch) + " is not sealed, so its owner may still write to it; seal it first");
+            throw invalid(name(wal) + " is not sealed, so its owner may still write to it; seal it first");
         }
         if (!wal.isFreed()) {
-            throw invalid(name(brokerId, brokerEpoch) + " still contains slots " + wal.startSlot() + " to "
-                    + wal.sealedEndSlot() + "; trim it first");
+            throw invalid(name(wal) + " still contains slots " + wal.startSlot() + " to " + wal.sealedEndSlot()
+                    + "; trim it first");
         }
         return changed(new RetireWalRecord(brokerId, brokerEpoch));
     }
@@ -196,8 +195,11 @@ final class WalCommands {
     }
 
     private static String name(int brokerId, long brokerEpoch) {
-        return (WalEpochs.isExpress(brokerEpoch) ? "The express WAL" : "The WAL") + " of broker " + brokerId
-                + ", epoch " + WalEpochs.registration(brokerEpoch) + ",";
+        return "The " + WalEpochs.describe(brokerId, brokerEpoch);
+    }
+
+    private static String name(WalState wal) {
+        return "The " + wal.describe();
     }
 
     private static FreshetException invalid(String message) {

@@ -51,7 +51,7 @@ public sealed interface ObjectName {
         Optional<SlotKind> kind = SlotObjects.kind(slot.key(), header.slotTag());
         String named = "broker " + slot.key().brokerId() + ", epoch "
                 + WalEpochs.registration(slot.key().brokerEpoch())
-                + (WalEpochs.isExpress(slot.key().brokerEpoch()) ? ", express slot " : ", slot ")
+                + (WalEpochs.isExpress(slot.key().brokerEpoch()) ? ", replicated or express slot " : ", slot ")
                 + slot.key().slot();
         if (kind.isEmpty()) {
             return Optional.of("its slot tag " + tag + " does not match its key (" + named + ")");

@@ -20,7 +20,7 @@ public final class LaneRecovery {
         try {
             for (StorageParts.Lane opener : openers) {
                 int index = opened.size();
-                TailRecovery.Lane found = recovery.lane(index, opener.name());
+                TailRecovery.Lane found = recovery.lane(index, opener.displayName());
                 WriteAheadLog wal = opener.opener().open(found.visitor());
                 opened.add(new WalLane(index, opener, wal, memory));
             }

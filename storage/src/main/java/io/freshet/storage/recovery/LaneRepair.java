@@ -78,7 +78,7 @@ public final class LaneRepair {
             executor.execute(() -> reopen(reopener));
         } catch (RejectedExecutionException e) {
             isReopening = false;
-            LOG.warn("The upload executor is full; recovery of WAL lane {} will be retried later", lane.name());
+            LOG.warn("The upload executor is full; recovery of WAL lane {} will be retried later", lane.displayName());
         }
     }
 
@@ -95,7 +95,7 @@ public final class LaneRepair {
         LOG.error(
                 "WAL lane {} has failed; appends to it are rejected until its records are uploaded and"
                         + " it has recovered. {}",
-                lane.name(),
+                lane.displayName(),
                 failure.getMessage());
     }
 
@@ -134,14 +134,14 @@ public final class LaneRepair {
             LOG.info(
                     "WAL lane {} has recovered with an empty WAL; all records that it acknowledged are in"
                             + " the object store",
-                    lane.name());
+                    lane.displayName());
         } catch (RuntimeException e) {
             if (FreshetException.of(e).kind() == ErrorKind.FENCED) {
                 // Each further attempt would take the lock that the new owner needs.
                 close();
-                LOG.error("WAL lane {} cannot recover: {}", lane.name(), e.getMessage());
+                LOG.error("WAL lane {} cannot recover: {}", lane.displayName(), e.getMessage());
             } else {
-                LOG.warn("WAL lane {} has not recovered yet; will retry: {}", lane.name(), e.getMessage(), e);
+                LOG.warn("WAL lane {} has not recovered yet; will retry: {}", lane.displayName(), e.getMessage(), e);
             }
         } finally {
             lastTryNanos = clock.nanoTime();

@@ -137,7 +137,7 @@ final class OpenStream implements StreamLog {
                         "WAL lane " + name + " is not available for stream " + streamId()
                                 + "; the lanes of this broker are "
                                 + parts.lanes().all().stream()
-                                        .map(WalLane::name)
+                                        .map(WalLane::displayName)
                                         .toList()));
         lane = now;
         parts.backpressure().check(now, tail);

@@ -25,6 +25,7 @@ public final class WalLane {
 
     private final int index;
     private final String name;
+    private final String displayName;
     private final Optional<WalReopener> reopener;
     private final long maxStreamBytes;
     private final TailMemory memory;
@@ -47,6 +48,7 @@ public final class WalLane {
     public WalLane(int index, StorageParts.Lane parts, WriteAheadLog wal, TailMemory memory) {
         this.index = index;
         this.name = parts.name();
+        this.displayName = parts.displayName();
         this.reopener = parts.reopener();
         this.maxStreamBytes = parts.maxStreamBytes();
         this.wal = wal;
@@ -59,6 +61,11 @@ public final class WalLane {
 
     public String name() {
         return name;
+    }
+
+    /** What messages call it. */
+    public String displayName() {
+        return displayName;
     }
 
     /** The fraction of one stream's limit that {@code tail} uses. */
@@ -182,7 +189,7 @@ public final class WalLane {
             FreshetException cause = failure.get();
             throw new FreshetException(
                     cause.kind(),
-                    "Stream " + streamId + " currently does not accept appends on WAL lane " + name + ": "
+                    "Stream " + streamId + " currently does not accept appends on WAL lane " + displayName + ": "
                             + cause.getMessage(),
                     cause);
         }
@@ -190,7 +197,7 @@ public final class WalLane {
         if (stall != null) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Stream " + streamId + " does not accept appends until the stores of WAL lane " + name
+                    "Stream " + streamId + " does not accept appends until the stores of WAL lane " + displayName
                             + " are available, or its topic uses another lane: " + stall.getMessage(),
                     stall);
         }
@@ -208,7 +215,7 @@ public final class WalLane {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "An append of " + sizeBytes + " bytes to stream " + streamId + " can never fit into a WAL of "
-                            + wal.capacityBytes() + " bytes (lane " + name + ") and a tail cache of "
+                            + wal.capacityBytes() + " bytes (lane " + displayName + ") and a tail cache of "
                             + memory.limitBytes() + " bytes; increase their sizes or lower the maximum message size");
         }
         if (usedBytes() + bytes > walLimit || memory.takenBytes() + bytes > memory.limitBytes()) {
@@ -216,7 +223,7 @@ public final class WalLane {
                     ErrorKind.THROTTLED,
                     "An append of " + sizeBytes + " bytes to stream " + streamId
                             + " must wait for uploads: data that is not yet uploaded occupies " + usedBytes() + " of "
-                            + walLimit + " bytes of WAL lane " + name + " and " + memory.takenBytes() + " of "
+                            + walLimit + " bytes of WAL lane " + displayName + " and " + memory.takenBytes() + " of "
                             + memory.limitBytes() + " bytes of the tail cache; retry");
         }
     }

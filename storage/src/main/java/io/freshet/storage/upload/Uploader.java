@@ -327,7 +327,11 @@ public final class Uploader implements AutoCloseable {
         }
         wal.trim(lsn).whenComplete((nothing, error) -> {
             if (error != null && !closed) {
-                LOG.warn("Failed to trim WAL lane {} to LSN {}; the next upload will retry", lane.name(), lsn, error);
+                LOG.warn(
+                        "Failed to trim WAL lane {} to LSN {}; the next upload will retry",
+                        lane.displayName(),
+                        lsn,
+                        error);
             }
         });
     }

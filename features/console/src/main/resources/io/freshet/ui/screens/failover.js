@@ -30,9 +30,9 @@ function Forecast({ forecast }) {
     }
     ${
       stopsWal &&
-      html`<p class="notice bad"><strong>A replicated WAL would have only ${forecast.walStoresLeft} of its 3 stores.</strong> Writes need two, and a failover may have to wait until a voter returns with its disk. See docs/operations/wals.md.</p>`
+      html`<p class="notice bad"><strong>A replicated WAL would have only ${forecast.walStoresLeft} of its 3 stores.</strong> Writes need two, and a failover may have to wait until a node returns with its disk. See docs/operations/wals.md.</p>`
     }
-    ${forecast.walStoresLeft === 2 && html`<p class="notice note">The replicated WAL would continue on the disks of two voters, without a spare store.</p>`}
+    ${forecast.walStoresLeft === 2 && html`<p class="notice note">The replicated WAL would continue on the disks of two nodes, without a spare store.</p>`}
     ${forecast.waiting === 0 && forecast.keepsQuorum && !stopsWal && html`<p class="notice good">All partitions would fail over to other brokers.</p>`}
     ${
       forecast.hasExpress &&

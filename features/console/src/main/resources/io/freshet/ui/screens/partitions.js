@@ -50,7 +50,7 @@ const PARTITIONS = [
     cell: (row) =>
       visitor.seesCluster ? html`<a href=${to("brokers", row.leader)}>Broker ${row.leader}</a>` : row.leader,
   },
-  { name: "WAL", cell: (row) => row.lane },
+  { name: "WAL", cell: (row) => row.wal ?? row.lane },
   { name: "Start offset", isNumber: true, cell: (row) => count(row.startOffset) },
   { name: "End offset", isNumber: true, cell: (row) => count(row.endOffset) },
   { name: "Size", isNumber: true, cell: (row) => bytes(row.objectBytes + row.walBytes) },

@@ -32,6 +32,11 @@ const REQUESTS = [
   { name: "Mean latency", isNumber: true, cell: (row) => duration(row.meanMs) },
 ];
 
+const isReplica = (uri) => uri?.startsWith("node://");
+
+/** The API reports the replicated WAL as the lane express. */
+const laneName = (lane, firstStore) => (lane === "express" && isReplica(firstStore) ? "replicated" : lane);
+
 function lane(row) {
   if (row.isFailed) return html`<${State} kind="bad">failed<//>`;
   return html`<meter min="0" max="1" high="0.8" value=${row.used} aria-label=${`WAL ${row.name}`}></meter> ${percent(row.used)} used`;
@@ -55,7 +60,7 @@ const EXPRESS_STORES = [
 ];
 
 function ExpressStores({ id, stores }) {
-  const kind = stores[0].name.startsWith("node://") ? "Replicated" : "Express";
+  const kind = isReplica(stores[0].name) ? "Replicated" : "Express";
   const available = stores.filter((row) => !row.problem).length;
   return html`
     ${
@@ -74,7 +79,7 @@ function walState(row) {
 const WALS = [
   { name: "Broker", cell: (row) => row.brokerId },
   { name: "Broker epoch", isNumber: true, cell: (row) => row.registration },
-  { name: "Lane", cell: (row) => row.lane },
+  { name: "WAL", cell: (row) => laneName(row.lane, row.stores[0]?.uri) },
   { name: "State", cell: walState },
   { name: "Stores", cell: (row) => row.stores.map((store) => store.uri).join(", ") || "The object store" },
 ];
@@ -94,9 +99,10 @@ function Wals() {
 
 export function BrokerStorage({ id, store }) {
   const looked = store.cacheHits + store.diskHits + store.cacheLoads;
+  const lanes = store.lanes.map((row) => ({ ...row, name: laneName(row.name, store.expressStores?.[0]?.name) }));
   return html`
     <${Facts} facts=${[
-      ...store.lanes.map((row) => [`WAL ${row.name}`, lane(row)]),
+      ...lanes.map((row) => [`WAL ${row.name}`, lane(row)]),
       ["Recent records in memory", bytes(store.tailBytes), `of ${bytes(store.tailLimitBytes)}`],
       [
         "Uploaded",
