@@ -3,7 +3,7 @@ package io.freshet.wal.replica;
 
 import java.util.Locale;
 
-/** A disk that delays the writes to its replica, with the averages of the writes that had to wait for it. */
+/** A disk that delays the writes to its replica, with the averages of its recent syncs. */
 public record DiskShortage(Resource lacks, long syncMicros, long syncBytes) {
     public enum Resource {
         IOPS,

@@ -57,13 +57,14 @@ class DiskLoadTest {
         "524288, 3, 0,", // also with large groups
         "4096, 10, 90,", // slow, but no write waits for another
         "4096, 10, 0, IOPS",
+        "4096, 200, 300, IOPS", // so slow that the load does not matter
         "4096, 3000, 0, IOPS",
         "1048576, 8, 0, THROUGHPUT",
         "4194304, 2, 0, THROUGHPUT"
     })
     void onlySlowOrFullGroupsThatQueueUpShowAShortage(
             int sizeBytes, long tookMs, long pauseMs, @Nullable Resource expected) {
-        repeat(12, () -> {
+        repeat(21, () -> {
             sync(1, sizeBytes, tookMs);
             nowNs += pauseMs * MS;
         });
@@ -86,22 +87,24 @@ class DiskLoadTest {
     @Test
     void aShortageExpiresWithoutWrites() {
         sync(1_250, 1 << 20, 8);
-        nowNs += 59_000 * MS;
+        nowNs += 119_000 * MS;
         assertThat(load.shortage().map(DiskShortage::describe))
                 .contains("lacks throughput: it writes at most 125.0 MiB/s, and a sync takes 8 ms");
         nowNs += 1_000 * MS;
+        assertThat(lacks()).isEmpty();
+        sync(1, 4096, 1);
         assertThat(lacks()).isEmpty();
     }
 
     @Test
     void aDiskThatOwnersAvoidMostOfTheTimeStaysReported() {
         Runnable trial = () -> {
-            nowNs += 10_000 * MS;
+            nowNs += 60_000 * MS;
             sync(1, 4096, 1);
-            sync(4, 4096, 10);
+            sync(2, 4096, 10);
         };
-        repeat(90, trial);
-        repeat(300, () -> {
+        repeat(900, trial);
+        repeat(3_000, () -> {
             trial.run();
             assertThat(lacks()).contains(Resource.IOPS);
         });
