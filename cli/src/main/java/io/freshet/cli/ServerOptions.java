@@ -2,6 +2,7 @@
 package io.freshet.cli;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.TextFiles;
@@ -104,6 +105,7 @@ final class ServerOptions {
         }
         if (formatIfEmpty) {
             ServerDefaults.addAutoJoin(values);
+            values.putIfAbsent(WalKeys.WAL_REPLICA_ENABLE, "false"); // the directory may be ephemeral
         }
         return ServerConfig.forThisProcess(values).withSecondPorts(secondPorts);
     }

@@ -60,6 +60,15 @@ class ServerOptionsTest {
     }
 
     @Test
+    void aDirectoryThatMayBeEphemeralIsOfferedOnlyOnRequest() {
+        assertThat(config("", "--from-env").values()).doesNotContainKey("wal.replica.enable");
+        assertThat(config("", "--from-env", "--format-if-empty").values()).containsEntry("wal.replica.enable", "false");
+        assertThat(config("FRESHET_WAL_REPLICA_ENABLE=true", "--from-env", "--format-if-empty")
+                        .values())
+                .containsEntry("wal.replica.enable", "true");
+    }
+
+    @Test
     void namesAreTranslatedAsInTheImages() {
         assertThat(keys("KAFKA_A_B__C___D=1 KAFKA_CFG_LISTENER_NAME_SASL_SSL_PLAIN_X=1 FRESHET_STORAGE_URI=x"))
                 .containsOnlyKeys("a.b_c-d", "listener.name.sasl_ssl.plain.x", "storage.uri");

@@ -46,10 +46,13 @@ public interface KafkaRequest extends Caller {
     SharedBytes retainedPart(ByteBuffer part);
 
     /**
-     * Keeps a bulk transfer between nodes from delaying other requests. Its frame stops counting against the request memory, so the handler
-     * must bound such requests itself, and its connection moves to a separate event loop. Called by the handler, before it responds.
+     * Separates a bulk transfer between nodes from the requests of clients. Its frame stops counting against any memory, so the handler
+     * must bound such requests itself. Its connection moves to a separate event loop, and reads further frames into separate memory.
+     * Called by the handler, after the authorization and before it responds.
+     *
+     * @param maxFrameBytes the connection's limit from now on
      */
-    default void markAsBulk() {}
+    default void markAsBulk(int maxFrameBytes) {}
 
     /** The account for the records of the response. The front end closes it. */
     default ResponseMemory.Account responseMemory() {

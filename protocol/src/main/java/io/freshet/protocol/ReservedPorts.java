@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Reserves ports that a server must know long before it can serve. Nothing listens on them, so connections are refused immediately and
@@ -54,23 +55,35 @@ public final class ReservedPorts implements AutoCloseable {
         return ports;
     }
 
-    /** Gives the ports up and returns what the server has to listen on, which it should do at once. */
+    /** Releases the remaining ports, and returns what the server has to listen on, which it should do at once. */
     public List<Listener> release() {
-        close();
-        return List.copyOf(listeners);
+        return release(listener -> true);
+    }
+
+    /** The same for some of the listeners. */
+    public List<Listener> release(Predicate<Listener> isWanted) {
+        List<Listener> released = new ArrayList<>();
+        for (int i = 0; i < listeners.size(); i++) {
+            if (!sockets.get(i).isClosed() && isWanted.test(listeners.get(i))) {
+                close(sockets.get(i));
+                released.add(listeners.get(i));
+            }
+        }
+        return released;
     }
 
     @Override
     public void close() {
-        for (Socket socket : sockets) {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, "Failed to release port " + socket.getLocalPort() + ": " + e, e);
-            }
+        sockets.forEach(ReservedPorts::close);
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Failed to release port " + socket.getLocalPort() + ": " + e, e);
         }
-        sockets.clear();
     }
 
     /** The error reported to the operator when an address cannot be bound. */

@@ -175,7 +175,8 @@ class RequestsInFlightTest extends ServerOnSockets {
             flood(client, small(), 300);
             double before = memoryInUse();
             KafkaRequest first = waiting.element();
-            CompletableFuture.runAsync(first::markAsBulk, first::runOnEventLoop).get();
+            CompletableFuture.runAsync(() -> first.markAsBulk(1 << 20), first::runOnEventLoop)
+                    .get();
             assertThat(memoryInUse()).isLessThan(before);
 
             for (int i = 0; i < SENT; i++) {

@@ -14,7 +14,7 @@ public enum EnvelopeProtocol {
     BROKER_CALL(2, true),
     /** To the controller listener of the active controller: a binary frame with the magic FRCQ. */
     METADATA_COMMAND('F', false),
-    /** To the controller listener of any voter: a request to its WAL replica. */
+    /** To the controller listener of a voter, or the inter-broker listener of another broker: a request to its WAL replica. */
     WAL_REPLICA('W', true),
     /** Between brokers: a JSON object. */
     BROKER_QUERY('{', false);

@@ -43,6 +43,7 @@ public final class SendLoop implements AutoCloseable {
     private final KafkaClient client;
     private final Time time;
     private final int requestTimeoutMs;
+    private final AbstractRequest.@Nullable Builder<?> greeting;
     private final Thread thread;
     private final Queue<Call<?>> submitted = new ConcurrentLinkedQueue<>();
     private volatile boolean isClosed;
@@ -51,6 +52,9 @@ public final class SendLoop implements AutoCloseable {
 
     // Only the thread uses these.
     private final Set<String> nodeIds = new HashSet<>();
+    /** For each connection that has carried the greeting, whether its response has arrived. */
+    private final Map<String, Boolean> greeted = new HashMap<>();
+
     private final Map<Node, Queue<Call<?>>> unsent = new HashMap<>();
     private final NavigableSet<Call<?>> pending = new TreeSet<>(
             Comparator.<Call<?>>comparingLong(call -> call.deadlineMs).thenComparingLong(call -> call.sequence));
@@ -63,6 +67,17 @@ public final class SendLoop implements AutoCloseable {
 
     /** Starts the thread. The loop closes {@code security}. */
     public SendLoop(String threadName, ConnectionSettings settings, ChannelBuilder security, Time time) {
+        this(threadName, settings, security, time, null);
+    }
+
+    /** @param greeting the first request on each connection. The others wait for its response, whatever that contains */
+    public SendLoop(
+            String threadName,
+            ConnectionSettings settings,
+            ChannelBuilder security,
+            Time time,
+            AbstractRequest.@Nullable Builder<?> greeting) {
+        this.greeting = greeting;
         this.client = settings.newClient(security, time);
         this.time = time;
         this.requestTimeoutMs = settings.requestTimeoutMs();
@@ -120,6 +135,7 @@ public final class SendLoop implements AutoCloseable {
                     LOG.warn("Closing all connections of this thread after an unexpected error", e);
                     nodeIds.forEach(client::close);
                     nodeIds.clear();
+                    greeted.clear();
                     failAll(Reason.DISCONNECTED);
                     Threads.pause(BACKOFF_AFTER_ERROR);
                 }
@@ -160,7 +176,7 @@ public final class SendLoop implements AutoCloseable {
         while (!calls.isEmpty()) {
             if (calls.element().result.isDone()) {
                 pending.remove(calls.remove());
-            } else if (client.ready(node, nowMs)) {
+            } else if (isReady(node, nowMs)) {
                 calls.remove().transmit(nowMs);
             } else {
                 // The network client has no timeout for a TLS or SASL handshake.
@@ -176,6 +192,31 @@ public final class SendLoop implements AutoCloseable {
                 return;
             }
         }
+    }
+
+    private boolean isReady(Node node, long nowMs) {
+        if (greeting == null) {
+            return client.ready(node, nowMs);
+        }
+        String id = node.idString();
+        if (client.connectionFailed(node)) {
+            greeted.remove(id);
+        }
+        if (!client.ready(node, nowMs)) {
+            return false;
+        }
+        if (greeted.putIfAbsent(id, false) == null) {
+            client.send(
+                    client.newClientRequest(
+                            id,
+                            greeting,
+                            nowMs,
+                            true,
+                            requestTimeoutMs,
+                            response -> greeted.replace(id, response.hasResponse())),
+                    nowMs);
+        }
+        return greeted.getOrDefault(id, false);
     }
 
     private void failAll(Reason reason) {

@@ -15,6 +15,7 @@ import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.ReplicaDeparture;
 import io.freshet.server.wal.WalDevices;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -231,8 +232,12 @@ public final class BrokerServer implements NodeServer {
         if (!closed) {
             closed = true;
             if (!endOfService.failure().isDone()) {
+                Duration timeout = ControlledShutdown.timeout(config);
+                readiness.phase(ReplicaDeparture.PHASE);
+                Duration used = wired.departure().await(timeout);
                 readiness.phase("stopping: partitions move to other brokers");
-                if (!new ControlledShutdown(config, wired.metadata(), wired.membership(), runtime).await()) {
+                if (!new ControlledShutdown(config, wired.metadata(), wired.membership(), runtime)
+                        .await(timeout.minus(used))) {
                     wired.lastUpload().onFailedHandover();
                 }
                 readiness.phase("stopping");

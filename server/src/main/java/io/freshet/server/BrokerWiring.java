@@ -67,6 +67,7 @@ import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.LastUpload;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.ReplicaDeparture;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.server.quorum.QuorumReads;
 import io.freshet.server.quorum.QuorumWalRegistry;
@@ -130,7 +131,8 @@ final class BrokerWiring {
             String origin,
             long brokerEpoch,
             Membership membership,
-            LastUpload lastUpload) {}
+            LastUpload lastUpload,
+            ReplicaDeparture departure) {}
 
     /** How clients authenticate. */
     private record Security(DelegationTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
@@ -142,7 +144,8 @@ final class BrokerWiring {
             ObjectStore store,
             StoreMark mark,
             WalStores walStores,
-            FencingHealth fencing) {}
+            FencingHealth fencing,
+            boolean offersReplica) {}
 
     /** This broker's registration with the quorum. */
     private record Registration(long brokerEpoch, Membership membership, ReservedPorts ports, WalLanes lanes) {}
@@ -182,10 +185,12 @@ final class BrokerWiring {
                 new WalWiring(config, runtime, walDevices, reason -> readiness.phase(RECOVERING + ": " + reason));
         JmxWiring jmx = JmxWiring.start(config, runtime, quorum.wiring, quorum.node, http.metrics(), opened);
         jmx.addBrokerState(readiness);
-        Supplier<List<String>> voterProblems =
-                config.quorum().isController() ? quorum.wiring.watchVoter(quorum.node, opened) : List::of;
+        Supplier<List<String>> nodeProblems = quorum.wiring.watchNode(quorum.node, opened);
         authenticate(security, quorum, http);
         Registration registration = register(quorum, security, blockWal, incarnations);
+        BrokerListeners listeners = opened.add(
+                "network", new BrokerListeners(networkWiring, registration.ports, quorum.wiring, quorum.node));
+        listeners.openToReplicas(quorum.offersReplica);
         String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
         new LoginEndpoint(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
         new TokenEndpoint(http.gate()).addTo(http.routes());
@@ -222,7 +227,7 @@ final class BrokerWiring {
         features.start(context);
         kafka.startHousekeeping(context.topics().partitions(), opened);
 
-        KafkaServer network = acceptClients(quorum, registration, kafka, http);
+        KafkaServer network = acceptClients(quorum, registration, listeners, kafka, http);
         jmx.addNetwork(network);
         LeaseHealth lease = extendLease(
                 quorum, registration.membership.lease(), context.topics().partitions(), wal);
@@ -248,7 +253,8 @@ final class BrokerWiring {
 
         watchForFailures(quorum, registration, wal);
         StoreReachability reach = new StoreReachability(quorum.walStores, config, runtime, wal);
-        IsolationWiring isolation = new IsolationWiring(context, reach, registration.membership, network, endOfService);
+        IsolationWiring isolation =
+                new IsolationWiring(context, reach, registration.membership, listeners, endOfService);
         BooleanSupplier hasLeft = isolation.start(opened);
         isolation.watchMetadata(quorum.node, opened);
         Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
@@ -261,7 +267,7 @@ final class BrokerWiring {
             if (departure.isPresent()) {
                 return List.of("this broker " + departure.get());
             }
-            List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : voterProblems.get());
+            List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : nodeProblems.get());
             problems.addAll(problems(lease, streams, wal));
             problems.addAll(quorum.fencing.problems());
             return problems;
@@ -275,7 +281,9 @@ final class BrokerWiring {
                 home.origin(),
                 registration.brokerEpoch,
                 registration.membership,
-                lastUpload);
+                lastUpload,
+                new ReplicaDeparture(
+                        config, quorum.node, quorum.wiring.replica(), quorum.walStores.replicas(), runtime));
     }
 
     private Security openSecurity() {
@@ -301,8 +309,9 @@ final class BrokerWiring {
         readiness.phase("opening the metadata directory");
         QuorumNode node = wiring.start(mirror, readiness, opened);
         StoreMark mark = admission.admit(node);
-        WalSelection selection = WalSelection.resolve(
-                config, DefaultWal.of(node.image().configs()), node.voterIds().size());
+        Optional<DefaultWal> defaultWal = DefaultWal.of(node.image().configs());
+        WalSelection selection =
+                WalSelection.resolve(config, defaultWal, node.voterIds().size());
         config = selection.config();
         walNotice = selection.notice();
         wiring.brokerConfigs().useClusterDefaults(config.kafka());
@@ -314,7 +323,13 @@ final class BrokerWiring {
         WalStores walStores = new WalStores(
                 store, pool::open, owner, sessionMs, opened.add("WAL replica connections", wiring.replicas(node)));
         return new Quorum(
-                wiring, node, store, mark, walStores, new FencingHealth(config.wal(), found.store(), pool::open));
+                wiring,
+                node,
+                store,
+                mark,
+                walStores,
+                new FencingHealth(config.wal(), found.store(), pool::open),
+                selection.offersReplica(defaultWal));
     }
 
     private void authenticate(Security security, Quorum quorum, HttpWiring http) {
@@ -333,7 +348,8 @@ final class BrokerWiring {
         });
         WalWiring.requireVersion(config.wal(), quorum.node.image());
         ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
-        WalLanes lanes = blockWal.claim(quorum.node, config.wal()).in(quorum.mark);
+        WalLanes lanes =
+                blockWal.claim(quorum.node, config.wal()).in(quorum.mark).withReplica(quorum.offersReplica);
         long brokerEpoch = quorum.wiring
                 .register(quorum.node, ports.byListener(), lanes, incarnations)
                 .brokerEpoch();
@@ -475,9 +491,11 @@ final class BrokerWiring {
         }
     }
 
-    private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {
+    private KafkaServer acceptClients(
+            Quorum quorum, Registration registration, BrokerListeners listeners, KafkaWiring kafka, HttpWiring http) {
         Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
-        KafkaServer network = opened.add("network", networkWiring.start(registration.ports, kafka.check()));
+        opened.add("client connections", listeners::closeToClients);
+        KafkaServer network = listeners.openToClients(kafka.check());
         http.metrics().add(new RequestTimeSeries(network::requestTimes));
         ConnectionQuotas.of(
                         config.kafka(),

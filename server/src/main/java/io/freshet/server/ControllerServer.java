@@ -18,16 +18,21 @@ import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.server.admission.MetadataBootstrap;
+import io.freshet.server.lifecycle.ControlledShutdown;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.ReplicaDeparture;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +48,7 @@ public final class ControllerServer implements NodeServer {
     private final Readiness readiness;
     private final EndOfService endOfService;
     private final QuorumNode node;
+    private @Nullable ReplicaDeparture departure;
     private boolean closed;
 
     private ControllerServer(ServerConfig config, Clock clock) {
@@ -88,7 +94,13 @@ public final class ControllerServer implements NodeServer {
         readiness.phase("waiting for the metadata quorum's leader");
         MetadataWiring wiring = new MetadataWiring(config, runtime);
         QuorumNode started = wiring.launch(mirror(runtime), readiness.liveness(), opened);
-        Supplier<List<String>> problems = wiring.watchVoter(started, opened);
+        Supplier<List<String>> problems = wiring.watchNode(started, opened);
+        departure = new ReplicaDeparture(
+                config,
+                started,
+                wiring.replica(),
+                opened.add("WAL replica connections", wiring.replicas(started)),
+                runtime);
         JmxWiring.start(config, runtime, wiring, started, http.metrics(), opened);
         endOfService.watchMetadata(started.fault());
         started.ready()
@@ -157,6 +169,9 @@ public final class ControllerServer implements NodeServer {
         if (!closed) {
             closed = true;
             if (!endOfService.failure().isDone()) {
+                readiness.phase(ReplicaDeparture.PHASE);
+                Objects.requireNonNull(departure)
+                        .await(Collections.min(List.of(ControlledShutdown.timeout(config), closeTimeout())));
                 readiness.phase("stopping");
             }
             opened.close();

@@ -10,7 +10,6 @@ import io.freshet.broker.peers.Peers;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.QuorumNode;
-import io.freshet.protocol.KafkaServer;
 import io.freshet.server.health.MetadataStall;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.StoreIsolation;
@@ -33,7 +32,7 @@ record IsolationWiring(
         FeatureContext context,
         StoreReachability reach,
         Membership membership,
-        KafkaServer network,
+        BrokerListeners listeners,
         EndOfService endOfService)
         implements StoreIsolation.Broker {
     private static final String IS_STALLED =
@@ -154,7 +153,7 @@ record IsolationWiring(
         endOfService.suspend(why);
         membership.close();
         // Clients whose requests wait for the store look up the new leaders as soon as their connections close.
-        Threads.newThread("freshet-close-listeners", network::close).start();
+        Threads.newThread("freshet-close-listeners", listeners::closeToClients).start();
     }
 
     @Override

@@ -60,10 +60,9 @@ import io.freshet.server.quorum.ControllerListener;
 import io.freshet.server.quorum.ControllerRegistrar;
 import io.freshet.server.quorum.DiskQueries;
 import io.freshet.server.quorum.FormerController;
+import io.freshet.server.quorum.NodeReplicas;
 import io.freshet.server.quorum.VoterLocator;
-import io.freshet.server.quorum.VoterReplicas;
 import io.freshet.wal.replica.LocalReplica;
-import io.freshet.wal.replica.Replica;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -114,8 +113,7 @@ public final class MetadataWiring {
     private final BooleanSupplier rejoins;
     private final ConfigFaults faults = new ConfigFaults();
 
-    private volatile Optional<LocalReplica> replica = Optional.empty();
-    private Supplier<List<String>> replicaProblems = List::of;
+    private volatile @Nullable LocalReplica replica;
     private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
     private @Nullable DiskQueries disks;
@@ -212,7 +210,9 @@ public final class MetadataWiring {
                         voters.differences(),
                         hasQuotaCallback,
                         config.kafka().rack().orElse(""),
-                        replica.flatMap(local -> local.load().shortage()).orElse(null)),
+                        Optional.ofNullable(replica)
+                                .flatMap(local -> local.load().shortage())
+                                .orElse(null)),
                 peers,
                 runtime.scheduler());
         opened.add(
@@ -221,12 +221,11 @@ public final class MetadataWiring {
         node.ready()
                 .thenRun(() -> OverriddenKeys.of(config.nodeId(), config.values(), node.image())
                         .forEach(LOG::warn));
+        LocalReplica local = ReplicaWiring.start(config, runtime, node, rejoins, opened);
+        replica = local;
         listener.ifPresent(bound -> {
             users.follow(() -> node.image().scram());
             node.addListener(tokens);
-            LocalReplica local = ReplicaWiring.start(config, runtime, node, rejoins, opened);
-            replica = Optional.of(local);
-            replicaProblems = new ReplicaAdmission(config.nodeId(), node, local)::problems;
             bound.serve(node, brokerConfigs, forward, permissions.ofController(), local, disks());
         });
         if (quorum.isController()) {
@@ -262,18 +261,25 @@ public final class MetadataWiring {
         return Objects.requireNonNull(disks, "the metadata node is not started");
     }
 
-    /** Opens no connection until one is needed. */
-    VoterReplicas replicas(QuorumNode node) {
-        return new VoterReplicas(
-                config.nodeId(), node, replica.map(Replica.class::cast), this::controllers, runtime.clock());
+    LocalReplica replica() {
+        return Objects.requireNonNull(replica, "the metadata node is not started");
     }
 
-    /** Returns why a launched controller is not ready. */
-    Supplier<List<String>> watchVoter(QuorumNode node, OpenedParts opened) {
+    /** Opens no connection until one is needed. */
+    NodeReplicas replicas(QuorumNode node) {
+        return new NodeReplicas(config, node, replica(), runtime);
+    }
+
+    /** Returns why a launched node is not ready as a voter, or as the holder of a replica. */
+    Supplier<List<String>> watchNode(QuorumNode node, OpenedParts opened) {
+        ReplicaAdmission admission = new ReplicaAdmission(config.nodeId(), node, replica());
+        if (!quorum.isController()) {
+            return admission::problems;
+        }
         QuorumWatch watch = QuorumWatch.start(node, config, runtime, opened);
         return () -> {
             List<String> problems = watch.problems();
-            return problems.isEmpty() ? replicaProblems.get() : problems;
+            return problems.isEmpty() ? admission.problems() : problems;
         };
     }
 

@@ -17,6 +17,7 @@ import io.freshet.server.lifecycle.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.slf4j.Logger;
@@ -37,9 +38,19 @@ record NetworkWiring(ServerConfig config, NodeRuntime runtime) {
                 .toList());
     }
 
-    KafkaServer start(ReservedPorts ports, RequestHandler apis) {
-        KafkaServerConfig settings = settings(config, withSecondPorts(ports.release(), config.secondPorts()));
-        return KafkaServers.start(settings, apis, EnabledApis.stableWithEnvelopes(), runtime.meters(), runtime.clock());
+    /** Starts a server without listeners. */
+    KafkaServer start(RequestHandler apis) {
+        return KafkaServers.start(
+                settings(config, List.of()),
+                apis,
+                EnabledApis.stableWithEnvelopes(),
+                runtime.meters(),
+                runtime.clock());
+    }
+
+    /** Opens those of the remaining ports that are wanted. */
+    void listen(KafkaServer server, ReservedPorts ports, Predicate<Listener> isWanted) {
+        server.listen(withSecondPorts(ports.release(isWanted), config.secondPorts()));
     }
 
     /** A second port may be unavailable, such as the privileged port of a load balancer. The first one comes last, so it is reported. */

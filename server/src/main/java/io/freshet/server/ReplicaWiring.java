@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
-/** The WAL replica of a controller. It serves any broker that asks, whatever this node's own WAL settings are. */
+/** The WAL replica of a node. It serves any broker that asks, whatever this node's own WAL settings are. */
 record ReplicaWiring(LocalReplica replica, ExecutorService thread) {
     private static final long MAX_QUEUED_BYTES = 64L << 20;
 

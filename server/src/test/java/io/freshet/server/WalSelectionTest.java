@@ -91,6 +91,24 @@ class WalSelectionTest {
         assertSelected(WalSelection.resolve(following(choices[1], setting), ofCluster, 3), kept, null);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            express | false | num.partitions=1                      | true
+            express | false | wal.lanes=s3                          | true
+            express | false | wal.replica.enable=false              | false
+            express | false | wal.express.uris=s3://a,s3://b,s3://c | false
+            express | true  | num.partitions=1                      | false
+            express | true  | wal.replica.enable=true               | true
+            s3      | false | num.partitions=1                      | false
+            s3      | false | wal.lane=express                      | true
+                    | false | wal.lane=express                      | false
+            """)
+    void offersItsDiskInNewClusters(@Nullable String recorded, boolean isOlder, String setting, boolean offers) {
+        Optional<DefaultWal> ofCluster = Optional.ofNullable(recorded).map(lane -> new DefaultWal(lane, isOlder));
+        assertThat(WalSelection.resolve(config(setting), ofCluster, 3).offersReplica(ofCluster))
+                .isEqualTo(offers);
+    }
+
     @Test
     void theFailoverAdviceWorksWithConfiguredLanes() {
         String[] choices = BrokerStatus.FAILOVER_ADVICE.split("or the S3 WAL");

@@ -150,7 +150,7 @@ public final class RejoinScenarios {
         for (int id : lost) {
             network.block(victim, id);
         }
-        awaitCause("it cannot reach the WAL replicas of voters " + lost.get(0) + ", " + lost.get(1));
+        awaitCause("it cannot reach the WAL replicas of nodes " + lost.get(0) + ", " + lost.get(1));
         assertThat(readiness()).doesNotContain("object store");
         for (int id : lost) {
             network.unblock(victim, id);

@@ -128,8 +128,8 @@ public abstract class DelegatingRequest implements KafkaRequest {
     }
 
     @Override
-    public void markAsBulk() {
-        delegate.markAsBulk();
+    public void markAsBulk(int maxFrameBytes) {
+        delegate.markAsBulk(maxFrameBytes);
     }
 
     @Override

@@ -353,7 +353,7 @@ public final class ServerConfig {
                 : Path.of(configured);
     }
 
-    /** Where a voter stores its part of the replicated WAL. Kafka's default for {@code log.dirs} is a temporary directory. */
+    /** Where a node stores its part of the replicated WAL. Kafka's default for {@code log.dirs} is a temporary directory. */
     public Path replicaDirectory() {
         boolean hasLogDirectory = values.containsKey("log.dirs") || values.containsKey("log.dir");
         return (hasLogDirectory ? dataDirectory() : metadataDirectory())

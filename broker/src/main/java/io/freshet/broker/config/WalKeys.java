@@ -54,6 +54,8 @@ public final class WalKeys {
     public static final String WAL_BLOCK_ABANDON = "wal.block.abandon";
 
     public static final String WAL_REPLICATED_CAPACITY_BYTES = "wal.replicated.capacity.bytes";
+    public static final String WAL_REPLICA_ENABLE = "wal.replica.enable";
+    public static final String WAL_REPLICATED_COPIES = "wal.replicated.copies";
 
     public static final String WAL_S3_URI = "wal.s3.uri";
     public static final String WAL_S3_PACING = "wal.s3.pacing";
@@ -182,7 +184,30 @@ public final class WalKeys {
                 "The block WALs whose records are permanently discarded, as <id>:<generation>. A startup that fails"
                         + " because of such a WAL reports the value to use. Each value identifies one WAL as of one"
                         + " startup, so it has no effect on later startups.");
-        return ExpressKeys.addTo(addS3To(addS3StoreTo(definition)));
+        return ExpressKeys.addTo(addS3To(addS3StoreTo(addReplicatedTo(definition))));
+    }
+
+    private static ConfigDef addReplicatedTo(ConfigDef definition) {
+        return definition
+                .define(
+                        WAL_REPLICA_ENABLE,
+                        ConfigDef.Type.BOOLEAN,
+                        null,
+                        MEDIUM,
+                        "Whether a broker that is not a voter offers its disk to the replicated WAL. The disk must outlive the"
+                                + " process. If not set, it is true in clusters that release 0.6.0 or later created with several nodes,"
+                                + " provided that the broker or the cluster's default uses the replicated WAL, and that the"
+                                + " broker is not started with --format-if-empty. Voters always hold replicas.")
+                .define(
+                        WAL_REPLICATED_COPIES,
+                        INT,
+                        2,
+                        between(2, 3),
+                        MEDIUM,
+                        "The number of replicas to which this broker's replicated WAL sends each write. With 2, the third"
+                                + " copy is sent only on demand, such as after an error or a delay, provided that the three replicas"
+                                + " are in different racks. With 3, it is always sent. Either way, a write is acknowledged when"
+                                + " two replicas have synced it.");
     }
 
     private static ConfigDef addS3StoreTo(ConfigDef definition) {

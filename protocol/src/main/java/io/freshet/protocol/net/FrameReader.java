@@ -4,6 +4,7 @@ package io.freshet.protocol.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,11 @@ final class FrameReader {
     private static final int TLS_HANDSHAKE = 0x1603;
 
     private final ByteBufAllocator allocator;
-    private final RequestMemory memory;
     private final RequestMemory.Holder holder;
+    private RequestMemory memory;
     private int maxFrameBytes;
+    private boolean isBulk;
+    private boolean isOpening = true;
 
     private @Nullable ByteBuf input;
     private int lengthBytesRead;
@@ -36,7 +39,16 @@ final class FrameReader {
 
     /** Changes how large the frames to come may be. */
     void limit(int frameBytes) {
+        if (!isBulk) {
+            maxFrameBytes = frameBytes;
+        }
+    }
+
+    /** Gives the frames to come other memory, and a limit that re-authentication does not change. */
+    void becomeBulk(RequestMemory bulkMemory, int frameBytes) {
+        memory = bulkMemory;
         maxFrameBytes = frameBytes;
+        isBulk = true;
     }
 
     /** The buffer that the next socket read must fill, or null if no frame is incomplete. Its capacity is the frame's size. */
@@ -122,13 +134,28 @@ final class FrameReader {
             if (!readLength() || !hasStart()) {
                 return false;
             }
-            grant = memory.acquire(length, holder);
+            grant = isOpeningFrame() ? memory.exempt(length, holder) : memory.acquire(length, holder);
         }
         if (!grant.isGiven()) {
             return false;
         }
         frame = allocator.directBuffer(length, length);
         return true;
+    }
+
+    /**
+     * A node must be able to open a bulk connection while clients use all the memory, because their requests may wait for that transfer. So
+     * the handshake and an envelope that follows it take none. They are whole, and a handshake has one request in flight.
+     */
+    private boolean isOpeningFrame() {
+        ByteBuf source = input;
+        if (!isOpening || source == null || length < Short.BYTES || length > RequestSize.WHOLE_BYTES) {
+            isOpening = false;
+            return false;
+        }
+        short api = source.getShort(source.readerIndex());
+        isOpening = Probation.isHandshake(api);
+        return isOpening || api == ApiKeys.ENVELOPE.id;
     }
 
     private boolean hasStart() {

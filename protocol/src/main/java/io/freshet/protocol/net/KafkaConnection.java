@@ -56,7 +56,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean flushQueued;
     private boolean draining;
     private boolean closed;
-    private boolean isBulk;
+    private volatile boolean isBulk;
+    private @Nullable Probation probation;
     private boolean hasInputEnded;
     private long lastActivityNanos;
     private @Nullable Future<?> idleCheck;
@@ -85,6 +86,22 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** Who is at the other end, as far as that is known. Any thread. */
     ConnectedClient client() {
         return parser.client(waits.lastWindow(parts.clock().wallMs()));
+    }
+
+    /** Any thread. */
+    boolean isBulk() {
+        return isBulk;
+    }
+
+    /** Closes the connection unless it becomes a bulk connection soon. Called before it is active. */
+    void putOn(Probation terms) {
+        probation = terms;
+        Future<?> timeout = executeLater(Probation.TIMEOUT_MS, () -> {
+            if (!closed && !isBulk) {
+                reject(terms.error(), terms.reason());
+            }
+        });
+        whenClosed(() -> timeout.cancel(false));
     }
 
     /** For metrics: other threads may see a stale value. */
@@ -187,9 +204,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Event loop only. */
-    void moveToBulkLoop() {
+    void becomeBulk(int maxFrameBytes) {
         if (!isBulk) {
             isBulk = true;
+            reader.becomeBulk(parts.bulkMemory(), maxFrameBytes);
+            if (probation != null) {
+                probation.end();
+                probation = null;
+            }
             channel.deregister().addListener(done -> {
                 if (channel.isOpen()) {
                     parts.bulkLoops().register(channel);
@@ -354,7 +376,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void admitNext() {
         PendingRequest request = admission.poll();
-        if (request != null) {
+        Probation terms = probation;
+        if (request != null && terms != null && !terms.allows(request.header().apiKey())) {
+            request.releaseFrame();
+            reject(terms.error(), terms.reason());
+        } else if (request != null) {
             order.add(request);
             if (request.body() instanceof ProduceRequest produce && produce.acks() == 0) {
                 // Such a producer may disconnect while its last requests are still waiting.

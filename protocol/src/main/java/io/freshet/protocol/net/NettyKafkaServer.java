@@ -52,10 +52,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +75,8 @@ public final class NettyKafkaServer implements KafkaServer {
 
     private static final int CORES_PER_BULK_LOOP = 8;
     private static final int HANDSHAKES_WAITING = 10_000;
+    private static final long BULK_MEMORY_BYTES = 32 << 20;
+    private static final int MAX_ON_PROBATION = 256;
 
     /** Netty's usual sizes, but up to 256 KiB: a busy producer needs fewer system calls. */
     private static final RecvByteBufAllocator TLS_READS = new AdaptiveRecvByteBufAllocator(64, 2048, 256 << 10);
@@ -80,11 +86,16 @@ public final class NettyKafkaServer implements KafkaServer {
     private final EventLoopGroup eventLoops;
     private final List<Scheduler.Cancellable> stallChecks;
     private final boolean epoll;
-    private final List<Channel> listeners = new ArrayList<>();
-    private final Map<String, Integer> ports = new LinkedHashMap<>();
+    /** The name of each bound channel's listener. */
+    private final Map<Channel, String> listeners = new LinkedHashMap<>();
+
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final Set<String> reservedForBulk = ConcurrentHashMap.newKeySet();
+    private final Semaphore probationPlaces = new Semaphore(MAX_ON_PROBATION);
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Map<EventExecutor, HandshakeQueue> handshakeQueues = new HashMap<>();
     private final AtomicInteger nextIndex = new AtomicInteger();
+    private volatile boolean isClosedToClients;
 
     private NettyKafkaServer(ServerParts parts, ExecutorService handshakes) {
         this.parts = parts;
@@ -98,6 +109,7 @@ public final class NettyKafkaServer implements KafkaServer {
         Scheduler checks = schedulerOn(eventLoops.next());
         this.stallChecks = List.of(
                 checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock())),
+                checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.bulkMemory(), parts.clock())),
                 checks.scheduleRepeatedly(
                         StalledResponses.CHECK_MS, new StalledResponses(parts.responses(), connections)));
         parts.metrics().measure(parts.responses());
@@ -151,6 +163,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         handler,
                         apis,
                         memory,
+                        new RequestMemory(Math.min(BULK_MEMORY_BYTES, limits.requestMemoryBytes()), clock),
                         heap,
                         new ProducePipelines(limits, Runtime.getRuntime().maxMemory()),
                         new AbandonedRequests(),
@@ -168,7 +181,7 @@ public final class NettyKafkaServer implements KafkaServer {
                                 config.sockets())),
                 handshakes);
         try {
-            config.listeners().forEach(server::bind);
+            server.listen(config.listeners());
         } catch (RuntimeException e) {
             server.close();
             throw e;
@@ -204,7 +217,7 @@ public final class NettyKafkaServer implements KafkaServer {
         List<ConnectedClient> clients = new ArrayList<>();
         for (Channel channel : connections) {
             KafkaConnection connection = channel.pipeline().get(KafkaConnection.class);
-            if (connection != null) {
+            if (connection != null && !connection.isBulk()) {
                 clients.add(connection.client());
             }
         }
@@ -233,24 +246,51 @@ public final class NettyKafkaServer implements KafkaServer {
     }
 
     @Override
+    public synchronized void listen(List<Listener> added) {
+        added.forEach(this::bind);
+    }
+
+    @Override
+    public void reserveForBulk(String listenerName) {
+        reservedForBulk.add(listenerName);
+    }
+
+    @Override
+    public synchronized void closeToClients(Set<String> keptListeners) {
+        if (!eventLoops.isShuttingDown()) {
+            isClosedToClients = true;
+            drain(keptListeners, connection -> !connection.isBulk());
+        }
+    }
+
+    private void drain(Set<String> keptListeners, Predicate<KafkaConnection> isDrained) {
+        listeners.forEach((channel, name) -> {
+            if (!keptListeners.contains(name)) {
+                channel.close().awaitUninterruptibly();
+            }
+        });
+        ChannelGroup draining = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        for (Channel channel : connections) {
+            KafkaConnection connection = channel.pipeline().get(KafkaConnection.class);
+            if (connection != null && isDrained.test(connection)) {
+                draining.add(channel);
+                connection.drain();
+            }
+        }
+        long timeoutMs = parts.config().limits().closeTimeoutMs();
+        if (!draining.newCloseFuture().awaitUninterruptibly(timeoutMs)) {
+            LOG.info("Closing {} connections whose requests did not complete within {} ms", draining.size(), timeoutMs);
+        }
+        draining.close().awaitUninterruptibly(timeoutMs);
+    }
+
+    @Override
     public synchronized void close() {
         if (eventLoops.isShuttingDown()) {
             return;
         }
-        listeners.forEach(listener -> listener.close().awaitUninterruptibly());
+        drain(Set.of(), connection -> true);
         long timeoutMs = parts.config().limits().closeTimeoutMs();
-        for (Channel channel : connections) {
-            KafkaConnection connection = channel.pipeline().get(KafkaConnection.class);
-            if (connection != null) {
-                connection.drain();
-            }
-        }
-        if (!connections.newCloseFuture().awaitUninterruptibly(timeoutMs)) {
-            LOG.info(
-                    "Closing {} connections whose requests did not complete within {} ms",
-                    connections.size(),
-                    timeoutMs);
-        }
         connections.close().awaitUninterruptibly(timeoutMs);
         stallChecks.forEach(Scheduler.Cancellable::cancel);
         for (EventLoopGroup loops : List.of(eventLoops, parts.bulkLoops())) {
@@ -289,18 +329,20 @@ public final class NettyKafkaServer implements KafkaServer {
         if (!bound.isSuccess()) {
             throw ReservedPorts.cannotBind(listener, bound.cause());
         }
-        listeners.add(bound.channel());
+        listeners.put(bound.channel(), listener.name());
         InetSocketAddress address = (InetSocketAddress) bound.channel().localAddress();
         ports.put(listener.name(), address.getPort());
         Localhost.otherAddress(listener.host(), address)
                 .ifPresent(other -> bindIfPossible(
-                        bootstrap.clone().childHandler(new Initializer(listener, address.getAddress())), other));
+                        bootstrap.clone().childHandler(new Initializer(listener, address.getAddress())),
+                        other,
+                        listener));
     }
 
-    private void bindIfPossible(ServerBootstrap bootstrap, InetSocketAddress address) {
+    private void bindIfPossible(ServerBootstrap bootstrap, InetSocketAddress address, Listener listener) {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (bound.isSuccess()) {
-            listeners.add(bound.channel());
+            listeners.put(bound.channel(), listener.name());
         } else {
             LOG.info("Not listening on {}: {}", address, String.valueOf(bound.cause()));
         }
@@ -325,17 +367,22 @@ public final class NettyKafkaServer implements KafkaServer {
             }
             InetSocketAddress client =
                     clientHost == null ? remote : new InetSocketAddress(clientHost, remote.getPort());
+            if (isClosedToClients) {
+                serve(channel, client).putOn(new Probation("disconnected", "the broker is stopping", () -> {}));
+                return;
+            }
             OptionalLong waitNs = parts.rates()
                     .admit(listener.name(), client.getAddress(), parts.clock().nanoTime());
             if (waitNs.isEmpty()) {
                 reject(
                         channel,
+                        client,
                         "connection_rate",
                         "max.connection.creation.rate or the connection_creation_rate quota");
                 return;
             }
             if (!parts.counts().tryOpen(listener.name(), client.getAddress())) {
-                reject(channel, "connection_limit", "max.connections or max.connections.per.ip");
+                reject(channel, client, "connection_limit", "max.connections or max.connections.per.ip");
                 return;
             }
             channel.closeFuture().addListener(f -> parts.counts().close(listener.name(), client.getAddress()));
@@ -357,13 +404,20 @@ public final class NettyKafkaServer implements KafkaServer {
                             TimeUnit.NANOSECONDS);
         }
 
-        private void reject(Channel channel, String error, String limit) {
+        private void reject(Channel channel, InetSocketAddress client, String error, String limit) {
+            if (reservedForBulk.contains(listener.name()) && probationPlaces.tryAcquire()) {
+                Probation probation =
+                        new Probation(error, "reached the limit set by " + limit, probationPlaces::release);
+                channel.closeFuture().addListener(closed -> probation.end());
+                serve(channel, client).putOn(probation);
+                return;
+            }
             parts.metrics().error(error);
             parts.warn("Rejected connection from " + channel.remoteAddress() + ": reached the limit set by " + limit);
             channel.close();
         }
 
-        private void serve(Channel channel, InetSocketAddress client) {
+        private KafkaConnection serve(Channel channel, InetSocketAddress client) {
             String id = connectionId(
                     (InetSocketAddress) channel.localAddress(), (InetSocketAddress) channel.remoteAddress());
             ListenerSecurity security = listener.security();
@@ -393,6 +447,7 @@ public final class NettyKafkaServer implements KafkaServer {
             channel.pipeline().addLast(new FairWrites(parts.config().sockets().writeHighWaterBytes()));
             channel.pipeline().addLast(connection);
             connections.add(channel);
+            return connection;
         }
 
         private Peer peerOf(Channel channel, InetSocketAddress client) {

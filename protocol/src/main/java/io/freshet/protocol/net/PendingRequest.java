@@ -244,9 +244,9 @@ final class PendingRequest implements KafkaRequest {
     }
 
     @Override
-    public void markAsBulk() {
+    public void markAsBulk(int maxFrameBytes) {
         frame.grant().giveBack();
-        connection.execute(connection::moveToBulkLoop);
+        connection.execute(() -> connection.becomeBulk(maxFrameBytes));
     }
 
     @Override

@@ -50,6 +50,13 @@ final class RequestMemory {
         return grant;
     }
 
+    /** A grant outside the budget, for a whole frame that its connection bounds. */
+    Grant exempt(int bytes, Holder holder) {
+        Grant grant = new Grant(bytes, holder, clock.nanoTime());
+        grant.state = State.EXEMPT;
+        return grant;
+    }
+
     synchronized long usedBytes() {
         return whole.usedBytes + small.usedBytes + large.usedBytes;
     }
@@ -122,7 +129,7 @@ final class RequestMemory {
     private void release(Grant grant) {
         List<Grant> served;
         synchronized (this) {
-            if (grant.state == State.RETURNED) {
+            if (grant.state == State.RETURNED || grant.state == State.EXEMPT) {
                 return;
             }
             Lane lane = lane(grant.size);
@@ -162,6 +169,7 @@ final class RequestMemory {
     private enum State {
         WAITING,
         GIVEN,
+        EXEMPT,
         RETURNED
     }
 
@@ -190,7 +198,7 @@ final class RequestMemory {
         }
 
         boolean isGiven() {
-            return state == State.GIVEN;
+            return state == State.GIVEN || state == State.EXEMPT;
         }
 
         /** When the frame's first bytes were put into its memory; before, when the bytes were given or else asked for. */

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What all connections of one server share.
  *
+ * @param bulkMemory holds the frames of bulk connections while they are read
  * @param handshakes runs what takes long, or blocks, until a client is known
  * @param bulkLoops serve the connections of bulk transfers; their threads start with the first one
  */
@@ -23,6 +24,7 @@ record ServerParts(
         RequestHandler handler,
         EnabledApis apis,
         RequestMemory memory,
+        RequestMemory bulkMemory,
         RequestHeap heap,
         ProducePipelines pipelines,
         AbandonedRequests abandoned,

@@ -7,9 +7,10 @@ import io.freshet.metadata.QuorumNode;
 import io.freshet.wal.replica.LocalReplica;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Keeps a started voter unready until the running brokers use its replica again, so that a rolling restart leaves them two stores. Thread-safe. */
+/** Keeps a started node unready until the WALs that need its replica use it again, so that a rolling restart leaves them two stores. Thread-safe. */
 public final class ReplicaAdmission {
     private final int nodeId;
     private final QuorumNode node;
@@ -25,20 +26,20 @@ public final class ReplicaAdmission {
 
     /** A failed disk is reported by the brokers instead, because the rest of this node works. */
     public List<String> problems() {
-        if (wasAdmitted || replica.hasFailed() || !node.isCommittedVoter()) {
+        if (wasAdmitted || replica.hasFailed() || !isCandidate()) {
             return List.of();
         }
         List<Integer> brokers = node.manifests().wals().stream()
                 .filter(wal -> isWritten(wal)
                         && wal.placement().isReplicated()
-                        && needsThisVoter(wal.placement().stores()))
+                        && needs(nodeId, replica.mark(), wal.placement().stores(), this::isMember))
                 .map(WalState::brokerId)
                 .toList();
         wasAdmitted = brokers.isEmpty();
         return brokers.isEmpty()
                 ? List.of()
                 : List.of("the brokers " + brokers
-                        + " do not write their WALs to this voter yet; they begin after their next upload");
+                        + " do not write their WALs to this node yet; they begin after their next upload");
     }
 
     private boolean isWritten(WalState wal) {
@@ -46,13 +47,25 @@ public final class ReplicaAdmission {
         return owner != null && !owner.fenced() && owner.epoch() == wal.registration();
     }
 
-    /** A new voter takes the place of one that was removed. */
-    private boolean needsThisVoter(List<WalStore> stores) {
+    private boolean isCandidate() {
+        return node.isCommittedVoter()
+                || node.manifests()
+                        .member(nodeId)
+                        .filter(member -> member.lanes().hasReplica())
+                        .isPresent();
+    }
+
+    private boolean isMember(int id) {
+        return node.voter(id).isPresent() || node.image().cluster().broker(id) != null;
+    }
+
+    /** Whether the WAL has a stale position on this node, or a vacant one that this node could take. Any node may fill either. */
+    static boolean needs(int nodeId, Optional<String> mark, List<WalStore> stores, IntPredicate isMember) {
         return stores.stream()
                 .filter(store -> store.nodeId() == nodeId)
                 .findAny()
-                .map(own -> !replica.mark().equals(Optional.of(own.mark())))
-                .orElseGet(() -> stores.stream()
-                        .anyMatch(store -> node.voter(store.nodeId()).isEmpty()));
+                .map(own -> !mark.equals(Optional.of(own.mark())))
+                .orElseGet(
+                        () -> stores.stream().anyMatch(store -> !store.isMarked() || !isMember.test(store.nodeId())));
     }
 }

@@ -1,56 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.health;
 
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether enough voters would accept the slots of a new replicated WAL. It asks the voters, because the broker's current WAL cannot
+ * Checks whether enough nodes would accept the slots of a new replicated WAL. It asks the nodes, because the broker's current WAL cannot
  * admit a replica again once the broker is fenced. Thread-safe; never blocks.
  */
-record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
+public record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaProbe.class);
+    /** Each node costs a connection and a thread, so the others are queried only if these do not suffice. */
+    private static final int FIRST_NODES = 5;
 
     /** Completes with what is unavailable, if too few replicas respond in time. Never fails. */
     CompletableFuture<Optional<String>> run() {
-        Map<Integer, CompletableFuture<Optional<String>>> errors = new TreeMap<>();
-        replicas.nodes().nodes().forEach(node -> errors.put(node.id(), errorOf(node.id())));
-        return WriteProbe.atLeast(
-                        WalPlacement.EXPRESS_QUORUM,
-                        errors.values().stream()
-                                .map(error -> error.thenApply(Optional::isEmpty))
-                                .toList())
-                .thenApply(areEnough -> areEnough ? Optional.empty() : Optional.of(report(errors)));
+        Map<Integer, String> failed = new ConcurrentSkipListMap<>();
+        return find(WalPlacement.EXPRESS_QUORUM, replicas.nodes().nodes(), status -> true, failed)
+                .thenApply(areEnough -> areEnough ? Optional.empty() : Optional.of(report(failed)));
     }
 
-    private CompletableFuture<Optional<String>> errorOf(int voterId) {
-        CompletableFuture<Optional<String>> result = replicas.call(voterId, Replica::status)
-                .handle((status, error) -> Optional.ofNullable(error)
-                        .map(cause -> String.valueOf(FreshetException.of(cause).getMessage())));
-        scheduler.schedule(
+    /** Whether {@code needed} of the nodes respond in time and are not leaving. Never fails. */
+    public CompletableFuture<Boolean> areStaying(int needed, List<ReplicaNodes.Node> nodes) {
+        return find(needed, nodes, status -> !status.isLeaving(), new ConcurrentSkipListMap<>());
+    }
+
+    private CompletableFuture<Boolean> find(
+            int needed, List<ReplicaNodes.Node> nodes, Predicate<Replica.Status> counts, Map<Integer, String> failed) {
+        List<ReplicaNodes.Node> ordered = nodes.stream()
+                .sorted(Comparator.comparing(ReplicaNodes.Node::role))
+                .toList();
+        List<CompletableFuture<Boolean>> first = ordered.stream()
+                .limit(FIRST_NODES)
+                .map(node -> query(node.id(), counts, failed))
+                .toList();
+        return WriteProbe.atLeast(needed, first).thenCompose(areEnough -> {
+            if (areEnough) {
+                return CompletableFuture.completedFuture(true);
+            }
+            long found = first.stream().filter(result -> result.getNow(false)).count();
+            return WriteProbe.atLeast(
+                    needed - (int) found,
+                    ordered.stream()
+                            .skip(FIRST_NODES)
+                            .map(node -> query(node.id(), counts, failed))
+                            .toList());
+        });
+    }
+
+    private CompletableFuture<Boolean> query(
+            int nodeId, Predicate<Replica.Status> counts, Map<Integer, String> failed) {
+        CompletableFuture<Replica.Status> status =
+                replicas.call(nodeId, Replica::status).copy();
+        Scheduler.Cancellable timeout = scheduler.schedule(
                 WriteProbe.TIMEOUT_MS,
-                () -> result.complete(Optional.of("no response within " + WriteProbe.TIMEOUT_MS + " ms")));
-        return result;
+                () -> status.completeExceptionally(new FreshetException(
+                        ErrorKind.UNAVAILABLE, "no response within " + WriteProbe.TIMEOUT_MS + " ms")));
+        return status.handle((value, error) -> {
+            timeout.cancel();
+            if (error != null) {
+                failed.put(nodeId, String.valueOf(FreshetException.of(error).getMessage()));
+            }
+            return error == null && counts.test(value);
+        });
     }
 
-    private static String report(Map<Integer, CompletableFuture<Optional<String>>> errors) {
-        Map<Integer, String> failed = new TreeMap<>();
-        errors.forEach((id, error) -> error.getNow(Optional.empty()).ifPresent(reason -> failed.put(id, reason)));
-        failed.forEach((id, reason) -> LOG.warn("Failed to check the WAL replica of voter {}: {}", id, reason));
+    private static String report(Map<Integer, String> failed) {
+        failed.forEach((id, reason) -> LOG.warn("Failed to check the WAL replica of node {}: {}", id, reason));
         return failed.size() < 2
-                ? "a second voter for its replicated WAL"
+                ? "a second node for its replicated WAL"
                 : failed.keySet().stream()
                         .map(String::valueOf)
-                        .collect(Collectors.joining(", ", "the WAL replicas of voters ", ""));
+                        .collect(Collectors.joining(", ", "the WAL replicas of nodes ", ""));
     }
 }

@@ -48,9 +48,8 @@ public final class ControlledShutdown {
     }
 
     /** Waits until others lead all that this broker led, or need not do so. Returns false if the handover failed; never throws. */
-    public boolean await() {
-        Duration timeout = timeout(config);
-        if (timeout.isZero() || isAlone() || membership.isClosed()) {
+    public boolean await(Duration timeout) {
+        if (timeout(config).isZero() || isAlone() || membership.isClosed()) {
             return true;
         }
         long beganNs = clock.nanoTime();

@@ -5,7 +5,7 @@ import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import org.jspecify.annotations.Nullable;
 
-/** A controller listener must be open before Raft starts; requests of other nodes that come before it serves are turned away. */
+/** Rejects the requests on a listener that must be open before its node can serve them, or after. */
 public final class StartGate implements RequestHandler {
     private volatile @Nullable RequestHandler handler;
 
@@ -13,11 +13,19 @@ public final class StartGate implements RequestHandler {
         handler = served;
     }
 
+    public void close() {
+        handler = null;
+    }
+
+    public boolean isOpen() {
+        return handler != null;
+    }
+
     @Override
     public void handle(KafkaRequest request) {
         RequestHandler served = handler;
         if (served == null) {
-            request.disconnect("the broker is still starting");
+            request.disconnect("the node is starting or stopping");
         } else {
             served.handle(request);
         }

@@ -120,16 +120,13 @@ public final class ControllerListener implements AutoCloseable {
             if (EnvelopeProtocol.BROKER_QUERY.matches(envelope)) {
                 return CompletableFuture.completedFuture(disks.respond(data));
             }
-            if (!EnvelopeProtocol.WAL_REPLICA.matches(envelope)) {
-                return commands.handle(request, data);
-            }
-            // Slots must take neither the memory nor the thread of Raft and heartbeats.
-            request.markAsBulk();
-            return slots.handle(EnvelopeProtocol.WAL_REPLICA.unwrap(envelope));
+            return EnvelopeProtocol.WAL_REPLICA.matches(envelope)
+                    ? slots.serve(request)
+                    : commands.handle(request, data);
         });
     }
 
-    private static FinalizedFeatures features(QuorumNode node) {
+    public static FinalizedFeatures features(QuorumNode node) {
         var features = node.image().features();
         return features.metadataVersion()
                 .map(version -> FinalizedFeatures.of(

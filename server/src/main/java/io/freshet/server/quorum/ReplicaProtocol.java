@@ -4,6 +4,8 @@ package io.freshet.server.quorum;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.protocol.KafkaRequest;
+import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.rpc.ErrorCodes;
 import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
@@ -13,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.EnvelopeRequest;
 
-/** The requests to a voter's {@link Replica}, in both directions; see wal/design/formats.md. */
+/** The requests to a node's {@link Replica}, in both directions; see wal/design/formats.md. */
 final class ReplicaProtocol {
     /** More than the largest slot. */
     static final int MAX_MESSAGE_BYTES = 129 << 20;
@@ -23,11 +27,22 @@ final class ReplicaProtocol {
     private static final byte PUT = 1;
     private static final byte LIST = 2;
     private static final byte READ = 3;
+    private static final byte GREETING = 4;
     private static final byte NO_ERROR = 0;
     private static final List<Replica.Standing> STANDINGS =
             List.of(Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST);
 
     private ReplicaProtocol() {}
+
+    /** The first request on a connection to an inter-broker listener. It is small, and exempts the connection from the limits of clients. */
+    static AbstractRequest.Builder<?> greeting(String clusterId, int nodeId) {
+        return EnvelopeProtocol.WAL_REPLICA.gather(
+                List.of(header(GREETING, clusterId, nodeId).written()));
+    }
+
+    private static WireWriter header(byte type, String clusterId, int nodeId) {
+        return new WireWriter().writeByte(type).writeString(clusterId).writeInt(nodeId);
+    }
 
     /** Sends a request, and completes with the response. */
     interface Connection {
@@ -72,7 +87,7 @@ final class ReplicaProtocol {
         }
 
         private WireWriter request(byte type) {
-            return new WireWriter().writeByte(type).writeString(clusterId).writeInt(nodeId);
+            return header(type, clusterId, nodeId);
         }
 
         private WireWriter request(byte type, Key wal) {
@@ -99,6 +114,12 @@ final class ReplicaProtocol {
 
     /** Serves the replica of this node. */
     record Service(String clusterId, int nodeId, Replica replica) {
+        /** Handles an authorized envelope of this protocol. Slots take neither the memory nor the threads of other requests. */
+        CompletableFuture<ByteBuffer> serve(KafkaRequest request) {
+            request.markAsBulk(MAX_MESSAGE_BYTES);
+            return handle(EnvelopeProtocol.WAL_REPLICA.unwrap((EnvelopeRequest) request.body()));
+        }
+
         /** Never fails. The request must not change until the response is complete. */
         CompletableFuture<ByteBuffer> handle(ByteBuffer request) {
             return RetryLoop.start(() -> dispatch(new WireReader("request to a WAL replica", request)))
@@ -110,8 +131,8 @@ final class ReplicaProtocol {
             if (!in.readString().equals(clusterId) || in.readInt() != nodeId) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The voter's address leads to node " + nodeId + " of cluster " + clusterId
-                                + "; check the controller listeners");
+                        "The node's address leads to node " + nodeId + " of cluster " + clusterId
+                                + "; check the advertised listeners");
             }
             WireWriter out = new WireWriter().writeByte(NO_ERROR);
             return switch (type) {
@@ -129,6 +150,7 @@ final class ReplicaProtocol {
                             .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))
                                     .writeMap(contents.sizes(), WireWriter::writeUnsigned, WireWriter::writeUnsigned));
                 case READ -> replica.read(key(in), in.readLong()).thenApply(bytes -> out.writeRaw(List.of(bytes)));
+                case GREETING -> CompletableFuture.completedFuture(out);
                 default -> throw in.damaged("has the unknown type " + type);
             };
         }

@@ -51,6 +51,18 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         return selection;
     }
 
+    /** Whether the broker offers its disk to the replicated WAL. */
+    public boolean offersReplica(Optional<DefaultWal> recorded) {
+        Boolean configured = config.kafka().getBoolean(WalKeys.WAL_REPLICA_ENABLE);
+        if (configured != null) {
+            return configured;
+        }
+        return config.wal().uris().express().isEmpty()
+                && recorded.filter(wal -> !wal.yieldsToOtherKeys())
+                        .filter(wal -> config.wal().isReplicated() || wal.lane().equals(WalKeys.EXPRESS))
+                        .isPresent();
+    }
+
     private static WalSelection withDefault(ServerConfig config, DefaultWal recorded, boolean hasVoters) {
         String lane = recorded.lane();
         List<String> keys = WalKeys.overriding(recorded, config.values());

@@ -9,11 +9,13 @@ import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaProbeTest implements Replicas {
@@ -24,16 +26,17 @@ class ReplicaProbeTest implements Replicas {
 
     private final SteppedTime time = new SteppedTime();
     private final Map<Integer, Voter> voters = new HashMap<>(Map.of(1, SILENT, 2, WORKING, 3, FAILING));
+    private final Set<Integer> queried = new HashSet<>();
     private final ReplicaProbe probe = new ReplicaProbe(this, time.scheduler);
 
     @Test
-    void listsTheVotersThatFailOrDoNotRespondInTime() {
+    void listsTheNodesThatFailOrDoNotRespondInTime() {
         CompletableFuture<Optional<String>> result = probe.run();
         assertThat(result).isNotDone();
 
         time.advance(WriteProbe.TIMEOUT_MS);
 
-        assertThat(result).isCompletedWithValue(Optional.of("the WAL replicas of voters 1, 3"));
+        assertThat(result).isCompletedWithValue(Optional.of("the WAL replicas of nodes 1, 3"));
     }
 
     @Test
@@ -44,10 +47,22 @@ class ReplicaProbeTest implements Replicas {
     }
 
     @Test
+    void manyNodesAreQueriedOnlyIfTheFirstOnesFail() {
+        IntStream.range(4, 100).forEach(id -> voters.put(id, WORKING));
+        assertThat(probe.run()).isCompletedWithValue(Optional.empty());
+        assertThat(queried).hasSize(5);
+
+        voters.putAll(Map.of(4, FAILING, 5, FAILING));
+        CompletableFuture<Optional<String>> result = probe.run();
+        time.advance(WriteProbe.TIMEOUT_MS);
+        assertThat(result).isCompletedWithValue(Optional.empty());
+    }
+
+    @Test
     void aSingleVoterIsTooFew() {
         voters.keySet().retainAll(Set.of(2));
 
-        assertThat(probe.run()).isCompletedWithValue(Optional.of("a second voter for its replicated WAL"));
+        assertThat(probe.run()).isCompletedWithValue(Optional.of("a second node for its replicated WAL"));
     }
 
     @Override
@@ -62,6 +77,7 @@ class ReplicaProbeTest implements Replicas {
 
     @Override
     public Replica of(int nodeId) {
+        queried.add(nodeId);
         return voters.getOrDefault(nodeId, FAILING);
     }
 

@@ -4,98 +4,109 @@ package io.freshet.server.quorum;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.log.ClockTime;
 import io.freshet.rpc.ConnectionSettings;
 import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.rpc.SendLoop;
 import io.freshet.wal.replica.Replica;
-import io.freshet.wal.replica.ReplicaNodes;
-import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EnvelopeResponse;
 
-/**
- * A broker's connections to the replicas, on the controller listener. Each voter has its own thread, so that a slow name lookup or
- * handshake delays no other.
- */
-public final class VoterReplicas implements Replicas, AutoCloseable {
+/** The connections to the replicas of other nodes. Each node has its own thread, so that a slow name lookup or handshake delays no other. */
+final class ReplicaConnections implements AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
     /** A sent request ends only with its response or its connection, because the socket reads the caller's buffers. */
     private static final SendLoop.Timeouts TIMEOUTS = new SendLoop.Timeouts(TIMEOUT_MS, SendLoop.Timeouts.NEVER);
 
+    private final String clusterId;
     private final int nodeId;
-    private final QuorumNode node;
-    private final Optional<Replica> own;
-    private final Supplier<ChannelBuilder> security;
+    private final Security security;
     private final Clock clock;
     private final Map<Integer, Remote> remotes = new ConcurrentHashMap<>();
 
     private boolean isClosed;
 
-    private record Remote(Node address, SendLoop loop, Replica replica) {}
+    /** The TLS and SASL settings of the controller listener, or of the inter-broker listener. */
+    interface Security {
+        ChannelBuilder open(boolean isVoter);
+    }
 
-    /** @param own the replica of this node, which needs no connection */
-    public VoterReplicas(
-            int nodeId, QuorumNode node, Optional<Replica> own, Supplier<ChannelBuilder> security, Clock clock) {
+    ReplicaConnections(String clusterId, int nodeId, Security security, Clock clock) {
+        this.clusterId = clusterId;
         this.nodeId = nodeId;
-        this.node = node;
-        this.own = own;
         this.security = security;
         this.clock = clock;
     }
 
-    @Override
-    public ReplicaNodes nodes() {
-        return new ReplicaNodes(
-                node.voterIds().stream()
-                        .sorted()
-                        .map(id -> new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null))
-                        .toList(),
-                Map.of());
-    }
+    private final class Remote {
+        final Node address;
+        final boolean isVoter;
+        final SendLoop loop;
+        final Replica replica;
+        volatile boolean isUsed = true;
 
-    @Override
-    public Replica of(int voterId) {
-        Node address = node.voter(voterId).orElseThrow(() -> Replicas.notAMember(voterId));
-        if (voterId == nodeId && own.isPresent()) {
-            return own.get();
+        Remote(Node address, boolean isVoter) {
+            this.address = address;
+            this.isVoter = isVoter;
+            this.loop = new SendLoop(
+                    "freshet-wal-node-" + address.id(),
+                    settings(),
+                    security.open(isVoter),
+                    new ClockTime(clock),
+                    isVoter ? null : ReplicaProtocol.greeting(clusterId, address.id()));
+            // The network client keeps one connection for each ID.
+            Node forReads = new Node(Integer.MAX_VALUE - address.id(), address.host(), address.port());
+            this.replica = new ReplicaProtocol.Client(
+                    clusterId, address.id(), connection(loop, address), connection(loop, forReads));
         }
-        Remote known = remotes.get(voterId);
-        return (known != null && known.address.equals(address) ? known : connect(address)).replica;
+
+        boolean isAt(String host, int port, boolean asVoter) {
+            return address.port() == port && address.host().equals(host) && isVoter == asVoter;
+        }
     }
 
-    private synchronized Remote connect(Node address) {
+    /** Allocates nothing if the node is known at this address. */
+    Replica to(int id, String host, int port, boolean isVoter) {
+        Remote remote = remotes.get(id);
+        if (remote == null || !remote.isUsed || !remote.isAt(host, port, isVoter)) {
+            remote = use(new Node(id, host, port), isVoter);
+        }
+        return remote.replica;
+    }
+
+    private synchronized Remote use(Node address, boolean isVoter) {
         if (isClosed) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "This node is shutting down");
         }
         Remote known = remotes.get(address.id());
+        if (known != null && known.isAt(address.host(), address.port(), isVoter)) {
+            known.isUsed = true;
+            return known;
+        }
+        Remote remote = new Remote(address, isVoter);
+        remotes.put(address.id(), remote);
         if (known != null) {
-            if (known.address.equals(address)) {
-                return known;
-            }
             known.loop.initiateClose();
         }
-        SendLoop loop =
-                new SendLoop("freshet-wal-voter-" + address.id(), settings(), security.get(), new ClockTime(clock));
-        // The network client keeps one connection for each ID.
-        Node forReads = new Node(Integer.MAX_VALUE - address.id(), address.host(), address.port());
-        Remote remote = new Remote(
-                address,
-                loop,
-                new ReplicaProtocol.Client(
-                        node.clusterId(), address.id(), connection(loop, address), connection(loop, forReads)));
-        remotes.put(address.id(), remote);
         return remote;
+    }
+
+    /** Ends the connections and threads of the nodes that were not used since the previous call. Does not block. */
+    synchronized void closeUnused() {
+        for (Remote remote : remotes.values()) {
+            if (!remote.isUsed) {
+                remotes.remove(remote.address.id());
+                remote.loop.initiateClose();
+            }
+            remote.isUsed = false;
+        }
     }
 
     private ConnectionSettings settings() {
@@ -127,9 +138,9 @@ public final class VoterReplicas implements Replicas, AutoCloseable {
         return response.responseData();
     }
 
-    private static FreshetException unavailable(Node voter, String reason) {
+    private static FreshetException unavailable(Node node, String reason) {
         return new FreshetException(
-                ErrorKind.UNAVAILABLE, "A request to " + voter.host() + ":" + voter.port() + " failed: " + reason);
+                ErrorKind.UNAVAILABLE, "A request to " + node.host() + ":" + node.port() + " failed: " + reason);
     }
 
     @Override
