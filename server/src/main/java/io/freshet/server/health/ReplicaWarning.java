@@ -90,7 +90,7 @@ public final class ReplicaWarning {
                         "Topic " + topic.name() + " has replication factor " + factor
                                 + ", but the block WAL stores its most recent records on one disk",
                         WalLanes.isShared(lanes.get(0))
-                                ? "Set wal.lane=" + lanes.get(0) + " on the topic"
+                                ? "Remove wal.lane from the topic, so that it uses the broker's default WAL"
                                 : BrokerStatus.FAILOVER_ADVICE));
             }
             if (lane.equals(WalKeys.EXPRESS)
