@@ -44,6 +44,16 @@ class UpCommandTest {
     }
 
     @Test
+    void theReplicatedWalNeedsThreeBrokers() throws Exception {
+        UpCommand up = new UpCommand();
+        new CommandLine(up).parseArgs("--wal", "replicated", "--brokers", "2", "--data", directory.toString());
+        assertThatThrownBy(up::call).hasMessageContaining("specify --brokers 3");
+
+        assertThat(Files.readAllLines(cluster("--wal", "replicated").node(1).propertiesFile()))
+                .contains("wal.lane=replicated", "wal.lanes=replicated,s3");
+    }
+
+    @Test
     void portsFollowTheGivenOnes() {
         LocalCluster cluster = cluster("--port", "15100", "--http-port", "15200");
         assertThat(cluster.nodes()).extracting(LocalClusterNode::port).containsExactly(15100, 15101, 15102);
