@@ -13,7 +13,7 @@
 #   seeds       random seeds of all simulations, or of the one in KIND (such as zones), for MINUTES (30) minutes
 #   kills       KILLS (100) rounds of kill -9 in each test that has such a loop
 #   faults      fault injection on five brokers for MINUTES (30) minutes
-#   replicated  fault injection on three voters and the disks of the replicated WAL for MINUTES (30) minutes, as root
+#   replicated  fault injection on the disks of the replicated WAL, as root: on three nodes, then on six in three racks, each for MINUTES (30) minutes
 #   express     fault injection on three brokers and the three stores of the express WAL for MINUTES (30) minutes
 #   clouds      fault injection on three brokers with the Google driver, then with the Azure driver, each for MINUTES (10) minutes
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
@@ -66,7 +66,14 @@ run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 # With one JIT compiler and a lower load, the servers fit on two cores. Otherwise, restarts take the time that is meant for faults.
 inject_faults() { KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --rate 200 --seconds $((minutes * 60)) "$@"; }
 run_faults() { inject_faults --lane s3 --brokers 5; }
-run_replicated() { FRESHET_CHECK_HEAP=-Xmx3g inject_faults --lane replicated --brokers 3 --rate 1000; }
+run_replicated() {
+  local status=0 faults=scale,drain,machine,disk-full,disk-slow,disk-corrupt,disk-empty,disk-rollback,power,rolling
+  FRESHET_CHECK_HEAP=-Xmx3g inject_faults --lane replicated --brokers 3 --rate 1000 || status=1
+  # Producers send nothing during outages, so 1,000 acknowledged records per second need a higher offered load.
+  FRESHET_CHECK_HEAP=-Xmx6g inject_faults --lane replicated --brokers 6 --racks a,b,c --rate 2500 --final-seconds 300 \
+    --nemesis "$faults,kill,controller,pair,zone,pause,restart,partition,store,move" || status=1
+  return "$status"
+}
 run_express() { inject_faults --lane express --brokers 3 --override wal.express.puts.per.second=10; }
 run_clouds() {
   tests/clients/install-clouds.sh &&

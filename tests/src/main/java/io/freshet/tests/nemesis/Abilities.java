@@ -21,21 +21,25 @@ record Abilities(Set<Disruption.Kind> kinds, Optional<Namespaces> namespaces, Li
 
     private static final Set<Disruption.Kind> OF_NETWORKS = EnumSet.of(Disruption.Kind.PARTITION, Disruption.Kind.SLOW);
 
-    static final Set<Disruption.Kind> OF_ZONES = Set.of(Disruption.Kind.ZONE, Disruption.Kind.ROUTING);
-
     /** For the faults that the options list, or for all if they list none. */
     static Abilities of(CheckerOptions options) throws IOException, InterruptedException {
         Set<Disruption.Kind> wanted = options.kinds();
         EnumSet<Disruption.Kind> kinds =
                 wanted.isEmpty() ? EnumSet.allOf(Disruption.Kind.class) : EnumSet.copyOf(wanted);
         if (options.zones().isEmpty()) {
-            kinds.removeAll(OF_ZONES);
+            kinds.remove(Disruption.Kind.ROUTING);
+        }
+        if (options.racks().isEmpty()) {
+            kinds.remove(Disruption.Kind.ZONE);
+        }
+        if (!options.canScale()) {
+            kinds.remove(Disruption.Kind.SCALE);
         }
         kinds.removeIf(kind -> kind.needsExpress() && !options.isExpress());
         kinds.removeIf(kind -> kind.needsReplicas() && !options.isReplicated());
         List<String> missing = new ArrayList<>();
         if (kinds.stream().anyMatch(Disruption.Kind::needsReplicas)) {
-            VoterDisk.rejection().ifPresent(reason -> {
+            WalDisk.rejection().ifPresent(reason -> {
                 kinds.removeIf(Disruption.Kind::needsReplicas);
                 missing.add(reason);
             });

@@ -19,6 +19,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Faults that an administrator causes through the Admin API. */
@@ -51,7 +53,9 @@ public final class AdminFaults {
             }
             admin.alterPartitionReassignments(moves).all().get();
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof RetriableException)) { // a concurrent fault can prevent the move
+            // A concurrent fault can prevent the move, and a drained or starting broker cannot be its target.
+            if (!(e.getCause() instanceof RetriableException
+                    || e.getCause() instanceof InvalidReplicaAssignmentException)) {
                 throw new IOException("Failed to move partitions: " + e.getCause(), e);
             }
         }
@@ -61,24 +65,40 @@ public final class AdminFaults {
         return Disruption.of(
                 "zone.routing=" + value,
                 () -> setRouting(cluster, value),
-                () -> alterRouting(cluster, "", AlterConfigOp.OpType.DELETE));
+                () -> alter(cluster, "", "zone.routing", "", AlterConfigOp.OpType.DELETE));
     }
 
     /** Sets {@code zone.routing} for the whole cluster. */
     public static void setRouting(Cluster cluster, String value) throws IOException, InterruptedException {
-        alterRouting(cluster, value, AlterConfigOp.OpType.SET);
+        alter(cluster, "", "zone.routing", value, AlterConfigOp.OpType.SET);
     }
 
-    private static void alterRouting(Cluster cluster, String value, AlterConfigOp.OpType operation)
+    static void setDrained(Cluster cluster, int id, boolean isDrained) throws IOException, InterruptedException {
+        alter(cluster, Integer.toString(id), "broker.drained", Boolean.toString(isDrained), AlterConfigOp.OpType.SET);
+    }
+
+    static void unregister(Cluster cluster, int id) throws IOException, InterruptedException {
+        try (Admin admin = admin(cluster, CONFIG_TIMEOUT_MS)) {
+            admin.unregisterBroker(id).all().get();
+        } catch (ExecutionException e) {
+            // An attempt whose response timed out may have succeeded.
+            if (!(e.getCause() instanceof BrokerIdNotRegisteredException)) {
+                throw new IOException("Failed to unregister broker " + id + ": " + e.getCause(), e);
+            }
+        }
+    }
+
+    /** @param broker empty for all brokers */
+    private static void alter(Cluster cluster, String broker, String key, String value, AlterConfigOp.OpType operation)
             throws IOException, InterruptedException {
         try (Admin admin = admin(cluster, CONFIG_TIMEOUT_MS)) {
             admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.BROKER, ""),
-                            List.of(new AlterConfigOp(new ConfigEntry("zone.routing", value), operation))))
+                            new ConfigResource(ConfigResource.Type.BROKER, broker),
+                            List.of(new AlterConfigOp(new ConfigEntry(key, value), operation))))
                     .all()
                     .get();
         } catch (ExecutionException e) {
-            throw new IOException("Failed to change zone.routing: " + e.getCause(), e);
+            throw new IOException("Failed to change " + key + ": " + e.getCause(), e);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.command.local.LocalClusterNode;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -99,7 +101,6 @@ public final class CheckerMain {
         Path directory = Path.of(options.text("work")).toAbsolutePath();
         Files.createDirectories(directory);
         Path history = historyFile(options, directory);
-        List<String> zones = options.zones();
         int brokers = options.brokers();
         Optional<PrivateNetwork> network =
                 Enclosed.isEnclosed() ? Optional.of(PrivateNetwork.create(brokers)) : Optional.empty();
@@ -117,9 +118,7 @@ public final class CheckerMain {
                 Cluster cluster = plan.distribution(Path.of(options.text("distribution")))
                         .settings(settings(options, s3.uri(), walStores))
                         .environment(Store.CREDENTIALS)
-                        .nodeSettings(node -> zones.isEmpty()
-                                ? Map.of()
-                                : Map.of("broker.rack", zones.get((node.id() - 1) % zones.size())))
+                        .nodeSettings(node -> nodeSettings(options, node))
                         .prepare()) {
             Optional<WalFaults> wal = Optional.empty();
             if (options.isExpress()) {
@@ -142,10 +141,8 @@ public final class CheckerMain {
     private static Map<String, String> settings(CheckerOptions options, String storeUri, WalStoreGroup walStores) {
         Map<String, String> settings = new HashMap<>();
         settings.put("storage.uri", storeUri);
-        if (options.isReplicated()) {
-            // With the default upload interval, more records depend on the disks.
-            settings.put("controller.quorum.auto.join.enable", "true");
-        } else {
+        // The replicated WAL keeps the default upload interval, so that more records depend on the disks.
+        if (!options.isReplicated()) {
             settings.put("wal.lanes", options.text("lane"));
             settings.put("wal.lane", options.text("lane"));
             settings.put("storage.upload.bytes", "4194304");
@@ -163,6 +160,18 @@ public final class CheckerMain {
         return settings;
     }
 
+    private static Map<String, String> nodeSettings(CheckerOptions options, LocalClusterNode node) {
+        Map<String, String> settings = new HashMap<>();
+        List<String> racks = options.racks();
+        if (!racks.isEmpty()) {
+            settings.put("broker.rack", racks.get((node.id() - 1) % racks.size()));
+        }
+        if (options.isReplicated() && node.isVoter()) {
+            settings.put("controller.quorum.auto.join.enable", "true");
+        }
+        return settings;
+    }
+
     private static boolean disrupt(
             CheckerOptions options,
             Abilities abilities,
@@ -176,7 +185,15 @@ public final class CheckerMain {
                 ZoneWatch zones = options.zones().isEmpty() ? null : new ZoneWatch(cluster)) {
             Nemesis nemesis =
                     new Nemesis(cluster, s3, wal, workload.availability(), options.seed(), abilities.kinds(), OUT);
+            long beganNanos = System.nanoTime();
             problems.addAll(nemesis.run(Duration.ofSeconds(options.number("seconds"))));
+            double seconds = (System.nanoTime() - beganNanos) / 1e9;
+            OUT.printf(
+                    Locale.ROOT,
+                    "throughput, including outages: %.0f acknowledged records per second of %d offered, and %d committed transactions%n",
+                    workload.acknowledgements().count() / seconds,
+                    options.number("rate"),
+                    workload.commits());
             if (zones != null) {
                 problems.addAll(zones.finish(OUT));
             }

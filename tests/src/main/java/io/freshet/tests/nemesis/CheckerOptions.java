@@ -3,7 +3,6 @@ package io.freshet.tests.nemesis;
 
 import io.freshet.tests.workload.Workload;
 import io.freshet.tests.workload.WorkloadOptions;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -32,9 +31,10 @@ final class CheckerOptions {
               --lane LANE        the WAL of its own servers: block, s3, replicated, or express with three more S3 servers
                                  (replicated with three or more brokers, and otherwise s3)
               --nemesis LIST     of kill,controller,pair,voters,pause,restart,partition,slow,clock,store,outage,move,zone,
-                                 routing (all that this machine permits; the last two need --zones), and with --lane express
-                                 wal-kill,wal-pause,wal-empty,wal-zone,wal-pair, and with --lane replicated
-                                 machine,disk-full,disk-slow,disk-corrupt,disk-empty,disk-rollback,rolling,power
+                                 routing (all that this machine permits; zone needs --racks or --zones, and routing needs --zones),
+                                 and with --lane express wal-kill,wal-pause,wal-empty,wal-zone,wal-pair, and with --lane replicated
+                                 machine,disk-full,disk-slow,disk-corrupt,disk-empty,disk-rollback,rolling,power,drain,scale
+              --racks LIST       racks, such as a,b,c, over which its own servers are spread, without zone routing
               --zones LIST       availability zones, such as a,b,c, over which brokers and clients are spread; its own servers
                                  then run with zone.routing=strict, and there is at least one in each zone
               --override K=V     configuration of its own servers; may be repeated
@@ -59,6 +59,7 @@ final class CheckerOptions {
             Map.entry("lane", ""),
             Map.entry("nemesis", ""),
             Map.entry("store-latency", "0"),
+            Map.entry("racks", ""),
             Map.entry("zones", ""),
             Map.entry("work", "check"),
             Map.entry("distribution", ""));
@@ -83,14 +84,24 @@ final class CheckerOptions {
         if (text("lane").isEmpty()) {
             values.put("lane", brokers() < 3 ? "s3" : "replicated");
         }
-        if (!Collections.disjoint(kinds(), Abilities.OF_ZONES) && zones().isEmpty()) {
-            throw new IllegalArgumentException("The faults zone and routing need --zones");
+        if (!text("racks").isEmpty() && !zones().isEmpty()) {
+            throw new IllegalArgumentException("--zones also sets the racks; omit --racks");
+        }
+        if (kinds().contains(Disruption.Kind.ROUTING) && zones().isEmpty()) {
+            throw new IllegalArgumentException("The fault routing needs --zones");
+        }
+        if (kinds().contains(Disruption.Kind.ZONE) && racks().isEmpty()) {
+            throw new IllegalArgumentException("The fault zone needs --racks or --zones");
+        }
+        if (kinds().contains(Disruption.Kind.SCALE) && !canScale()) {
+            throw new IllegalArgumentException("The fault scale needs --brokers 4 or more");
         }
         if (!isExpress() && kinds().stream().anyMatch(Disruption.Kind::needsExpress)) {
             throw new IllegalArgumentException("The faults of WAL stores need --lane express");
         }
         if (!isReplicated() && kinds().stream().anyMatch(Disruption.Kind::needsReplicas)) {
-            throw new IllegalArgumentException("The faults machine, disk-*, rolling and power need --lane replicated");
+            throw new IllegalArgumentException(
+                    "The faults machine, disk-*, rolling, power, drain and scale need --lane replicated");
         }
         if (isReplicated() && brokers() < 3) {
             throw new IllegalArgumentException("--lane replicated needs --brokers 3 or more");
@@ -113,7 +124,12 @@ final class CheckerOptions {
 
     /** At least one in each zone. */
     int brokers() {
-        return Math.max((int) number("brokers"), zones().size());
+        return Math.max((int) number("brokers"), racks().size());
+    }
+
+    /** Whether some of its own servers are not voters. */
+    boolean canScale() {
+        return brokers() > 3;
     }
 
     boolean isExpress() {
@@ -132,8 +148,17 @@ final class CheckerOptions {
         return Map.copyOf(overrides);
     }
 
+    /** The zones of clients and of zone routing. */
     List<String> zones() {
-        return Stream.of(text("zones").split(","))
+        return list("zones");
+    }
+
+    List<String> racks() {
+        return zones().isEmpty() ? list("racks") : zones();
+    }
+
+    private List<String> list(String name) {
+        return Stream.of(text(name).split(","))
                 .map(String::strip)
                 .filter(zone -> !zone.isEmpty())
                 .distinct()

@@ -70,7 +70,7 @@ public interface Disruption {
         OUTAGE(Victim.STORE),
         /** Some partitions are reassigned to other brokers. */
         MOVE(Victim.PARTITIONS),
-        /** kill -9 of all brokers of a zone, for long enough that others take over; needs zones. */
+        /** kill -9 of all brokers of a zone, for long enough that others take over; needs racks. */
         ZONE(Victim.NODES),
         /** {@code zone.routing} changes, and changes back at the end; needs zones. */
         ROUTING(Victim.NODES),
@@ -84,7 +84,7 @@ public interface Disruption {
         WAL_ZONE(Victim.WAL_STORES),
         /** Two of them are unavailable. */
         WAL_PAIR(Victim.WAL_STORES),
-        /** A voter of the replicated WAL is lost with all its files, and later replaced. */
+        /** A node of the replicated WAL is lost with all its files, and later replaced. */
         MACHINE(Victim.REPLICAS),
         DISK_FULL(Victim.REPLICAS),
         DISK_SLOW(Victim.REPLICAS),
@@ -94,7 +94,11 @@ public interface Disruption {
         /** Each node restarts as soon as the previous one is ready. */
         ROLLING(Victim.REPLICAS),
         /** kill -9 of all nodes at once; the replicas lose their unsynced writes. */
-        POWER(Victim.REPLICAS);
+        POWER(Victim.REPLICAS),
+        /** A node is drained, until the next fault of this kind. */
+        DRAIN(Victim.REPLICAS),
+        /** Brokers stop and lose their disks. The next fault of this kind adds them again. */
+        SCALE(Victim.REPLICAS);
 
         private final Victim victim;
 
@@ -103,8 +107,8 @@ public interface Disruption {
         }
 
         Set<Victim> victims() {
-            if (this == ROLLING) {
-                return Set.of(victim, Victim.NODES, Victim.STORE); // no node becomes ready without the store
+            if (this == ROLLING || this == DRAIN || this == SCALE) {
+                return Set.of(victim, Victim.NODES, Victim.STORE); // starts and handovers need the store
             }
             return this == WAL_ZONE || needsReplicas() ? Set.of(victim, Victim.NODES) : Set.of(victim);
         }

@@ -3,8 +3,11 @@ package io.freshet.tests.nemesis;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.tests.kit.cluster.Cluster;
+import io.freshet.tests.kit.store.Store;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -22,11 +25,15 @@ final class ExpressFaults implements WalFaults {
     ExpressFaults(Cluster cluster, WalStoreGroup group, Path mainBucket) {
         this.cluster = cluster;
         this.group = group;
-        this.redundancy = new Redundancy(
-                cluster,
-                index -> Redundancy.read(group.get(index).bucket(), ObjectKeys.WAL_STORE_MARK)
-                        .split("\n", 2)[0],
-                mainBucket);
+        this.redundancy = new Redundancy(cluster, this::marks, mainBucket);
+    }
+
+    private List<String> marks() throws IOException {
+        List<String> marks = new ArrayList<>();
+        for (Store store : group.stores()) {
+            marks.add(Redundancy.read(store.bucket(), ObjectKeys.WAL_STORE_MARK).split("\n", 2)[0]);
+        }
+        return marks;
     }
 
     @Override

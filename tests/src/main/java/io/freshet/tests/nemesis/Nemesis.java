@@ -32,6 +32,9 @@ public final class Nemesis {
     /** There are many ways to cut a network, each of which should have its turn. */
     private static final int MORE_PARTITIONS = 3;
 
+    /** Each removal of brokers takes two turns. */
+    private static final int MORE_SCALINGS = 3;
+
     /** A probe that a fault hits may have been sent before it. */
     private static final long BEFORE_NANOS = Duration.ofMillis(300).toNanos();
 
@@ -142,6 +145,9 @@ public final class Nemesis {
         List<Disruption.Kind> shuffled = new ArrayList<>(kinds);
         if (kinds.contains(Disruption.Kind.PARTITION)) {
             shuffled.addAll(Collections.nCopies(MORE_PARTITIONS, Disruption.Kind.PARTITION));
+        }
+        if (kinds.contains(Disruption.Kind.SCALE)) {
+            shuffled.addAll(Collections.nCopies(MORE_SCALINGS, Disruption.Kind.SCALE));
         }
         Collections.shuffle(shuffled, random);
         List<Disruption> chosen = new ArrayList<>();

@@ -4,9 +4,9 @@ package io.freshet.tests.nemesis;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Determines whether the express WALs of a cluster can survive the loss of a store's contents. They can if each WAL that still holds
- * records, whether its owner is alive or not, has admitted all three stores under their current marks.
+ * Determines whether the express or replicated WALs of a cluster can survive the loss of a store's contents. They can if each WAL that still holds
+ * records, whether its owner is alive or not, has admitted three stores under their current marks.
  *
  * @param mainBucket the directory in which each object of the cluster's object store is a file
  */
@@ -31,12 +31,12 @@ record Redundancy(Cluster cluster, Marks marks, Path mainBucket) {
     private static final int TIMEOUT_MS = 10_000;
     private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(120);
 
-    /** The current marks of the three stores. */
+    /** The current marks of the stores that a WAL can use. */
     interface Marks {
-        String of(int index) throws IOException;
+        List<String> current() throws IOException;
     }
 
-    /** Waits, after a fault, until all stores are in use again. */
+    /** Waits, after a fault, until each WAL uses three stores again. */
     void require() throws IOException {
         Optional<String> missing = await(READMISSION_TIMEOUT);
         if (missing.isPresent()) {
@@ -57,13 +57,15 @@ record Redundancy(Cluster cluster, Marks marks, Path mainBucket) {
 
     private Optional<String> missing() {
         try {
+            List<String> current = marks.current();
             for (WalState wal : neededWals()) {
                 String placement = read(mainBucket, ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()));
-                for (int index = 0; index < WalPlacement.EXPRESS_STORES; index++) {
-                    if (!placement.contains(" " + marks.of(index) + " ")) {
-                        return Optional.of("the " + WalEpochs.describe(wal.brokerId(), wal.brokerEpoch())
-                                + " has not admitted store " + (index + 1));
-                    }
+                long admitted = current.stream()
+                        .filter(mark -> placement.contains(" " + mark + " "))
+                        .count();
+                if (admitted < WalPlacement.EXPRESS_STORES) {
+                    return Optional.of(
+                            "the " + wal.describe() + " has admitted only " + admitted + " current stores: " + wal);
                 }
             }
             return Optional.empty();
@@ -77,7 +79,7 @@ record Redundancy(Cluster cluster, Marks marks, Path mainBucket) {
     }
 
     /** Asks every node, because one of them may lag behind the quorum. */
-    private List<WalState> neededWals() throws IOException {
+    List<WalState> neededWals() throws IOException {
         List<WalState> wals = new ArrayList<>();
         for (int id : cluster.ids()) {
             URLConnection connection = URI.create("http://" + cluster.http(id) + "/api/storage/wals")
@@ -87,11 +89,18 @@ record Redundancy(Cluster cluster, Marks marks, Path mainBucket) {
             connection.setReadTimeout(TIMEOUT_MS);
             try (InputStream body = connection.getInputStream()) {
                 for (JsonNode wal : JSON.readTree(body).required("wals")) {
+                    List<WalStore> stores = new ArrayList<>();
+                    for (JsonNode store : wal.required("stores")) {
+                        stores.add(new WalStore(
+                                store.required("uri").asText(),
+                                store.required("mark").asText()));
+                    }
                     wals.add(new WalState(
                             wal.required("brokerId").asInt(),
                             wal.required("brokerEpoch").asLong(),
                             wal.required("startSlot").asLong(),
-                            wal.required("sealedEndSlot").asLong()));
+                            wal.required("sealedEndSlot").asLong(),
+                            new WalPlacement(0, stores)));
                 }
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.common.stream.WalStore;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.nemesis.Disruption.Deed;
 import io.freshet.tests.nemesis.Disruption.Kind;
@@ -9,18 +10,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 
-/** Faults of the three voters that hold the replicated WAL. Each requires that the cluster is redundant. Used by one thread. */
+/** Faults of the nodes that hold the replicated WAL. Each requires that the cluster is redundant. Used by one thread. */
 final class ReplicaFaults implements WalFaults {
     private static final Pattern OPENED = Pattern.compile("Opened the WAL replica .* with mark (\\S+)");
-    private static final Set<Kind> OF_ONE_DISK = EnumSet.range(Kind.DISK_FULL, Kind.DISK_ROLLBACK);
+
+    /** The faults that alternate between two forms. */
+    private static final Set<Kind> ALTERNATING = EnumSet.of(
+            Kind.DISK_FULL,
+            Kind.DISK_SLOW,
+            Kind.DISK_CORRUPT,
+            Kind.DISK_EMPTY,
+            Kind.DISK_ROLLBACK,
+            Kind.DRAIN,
+            Kind.SCALE);
 
     /** Long enough for a takeover, and for the withdrawal of a store. */
     private static final Duration LONG_FAULT = Duration.ofSeconds(8);
@@ -29,31 +39,33 @@ final class ReplicaFaults implements WalFaults {
     private static final Duration STEP = Duration.ofSeconds(1);
 
     private final Cluster cluster;
-    private final List<VoterDisk> disks;
+    private final List<WalDisk> disks;
     private final Redundancy redundancy;
+    private final MembershipFaults membership;
 
     /** Each fault of a disk alternates between occurring with the kill of another broker, and alone. */
     private final Set<Kind> aloneNext = EnumSet.noneOf(Kind.class);
 
     ReplicaFaults(Cluster cluster, Path mainBucket) {
         this.cluster = cluster;
-        disks = cluster.voters().stream().map(id -> new VoterDisk(cluster, id)).toList();
-        redundancy = new Redundancy(cluster, index -> mark(index + 1), mainBucket);
+        disks = cluster.ids().stream().map(id -> new WalDisk(cluster, id)).toList();
+        redundancy = new Redundancy(cluster, this::marks, mainBucket);
+        membership = new MembershipFaults(cluster, this::disk);
     }
 
     /** Call before the nodes start. */
     void installDisks() throws IOException, InterruptedException {
-        for (VoterDisk disk : disks) {
+        for (WalDisk disk : disks) {
             disk.install();
         }
     }
 
-    private String mark(int id) throws IOException {
-        return OPENED.matcher(cluster.node(id).output())
-                .results()
-                .reduce((earlier, later) -> later)
-                .orElseThrow(() -> new IOException("Node " + id + " has not opened its replica"))
-                .group(1);
+    private List<String> marks() {
+        return cluster.ids().stream()
+                .flatMap(id ->
+                        OPENED.matcher(cluster.node(id).output()).results().reduce((earlier, later) -> later).stream())
+                .map(match -> match.group(1))
+                .toList();
     }
 
     @Override
@@ -65,42 +77,52 @@ final class ReplicaFaults implements WalFaults {
     public List<Kind> firstKinds(List<Kind> kinds) {
         return Stream.of(
                         kinds.stream().filter(Kind::needsReplicas),
-                        kinds.stream().filter(OF_ONE_DISK::contains),
+                        kinds.stream().filter(ALTERNATING::contains),
                         kinds.stream().filter(kind -> !kind.needsReplicas()))
                 .flatMap(part -> part)
                 .toList();
     }
 
     @Override
-    public Disruption draw(Kind kind, int node, Random random) {
-        List<Integer> voters = new ArrayList<>(cluster.voters());
-        Collections.shuffle(voters, random);
+    public Disruption draw(Kind kind, int node, Random random) throws IOException {
         return switch (kind) {
-            case MACHINE -> machine(voters.get(0));
+            case MACHINE -> machine(node);
+            case DRAIN -> membership.drain(node);
+            case SCALE -> membership.scale(random);
             case ROLLING -> Disruption.of("rolling restart", this::restartInTurn, () -> {});
             case POWER ->
                 Disruption.of(
                         "power loss of all nodes",
                         this::cutPower,
                         () -> cluster.ids().forEach(cluster::start));
-            default -> ofDisk(kind, voters, new Random(random.nextLong()));
+            default -> ofDisk(kind, victims(random), new Random(random.nextLong()));
         };
+    }
+
+    /** The replicas of a random WAL in random order, followed by the other nodes. */
+    private List<Integer> victims(Random random) throws IOException {
+        List<Integer> ids = new ArrayList<>(cluster.ids());
+        Collections.shuffle(ids, random);
+        int owner = ids.get(0);
+        Collections.shuffle(ids, random);
+        List<Integer> replicas = redundancy.neededWals().stream()
+                .filter(wal -> wal.brokerId() == owner)
+                .flatMap(wal -> wal.placement().stores().stream())
+                .map(WalStore::nodeId)
+                .toList();
+        ids.sort(Comparator.comparing(id -> !replicas.contains(id)));
+        return ids;
     }
 
     private Disruption machine(int id) {
         return Disruption.tolerated(
-                "loss of node " + id + " with its disk",
+                "loss of " + (cluster.voters().contains(id) ? "voter" : "broker") + " node " + id + " with its disk",
                 LONG_FAULT,
                 () -> {
                     cluster.kill(id);
-                    disk(id).remove();
-                    Utils.delete(cluster.dataDirectory(id).toFile());
+                    disk(id).destroyNode();
                 },
-                () -> {
-                    cluster.formatAsObserver(id);
-                    disk(id).install();
-                    cluster.start(id);
-                });
+                disk(id)::replaceNode);
     }
 
     private void restartInTurn() {
@@ -113,8 +135,8 @@ final class ReplicaFaults implements WalFaults {
 
     private void cutPower() throws IOException, InterruptedException {
         killAtOnce(cluster.ids());
-        for (VoterDisk disk : disks) {
-            disk.cutPower();
+        for (int id : cluster.ids()) {
+            disk(id).cutPower();
         }
     }
 
@@ -129,12 +151,12 @@ final class ReplicaFaults implements WalFaults {
         ids.forEach(cluster::kill);
     }
 
-    /** @param voters the one whose disk fails, the one that may be killed, and the third */
-    private Disruption ofDisk(Kind kind, List<Integer> voters, Random random) {
-        int id = voters.get(0);
-        VoterDisk disk = disk(id);
+    /** @param nodes the one whose disk fails, the one that may be killed, and the third */
+    private Disruption ofDisk(Kind kind, List<Integer> nodes, Random random) {
+        int id = nodes.get(0);
+        WalDisk disk = disk(id);
         boolean isAlone = !aloneNext.add(kind) && aloneNext.remove(kind);
-        List<Integer> killed = isAlone ? List.of() : List.of(voters.get(1));
+        List<Integer> killed = isAlone ? List.of() : List.of(nodes.get(1));
         Duration delay = Duration.ofMillis(List.of(200, 3000, 30_000).get(random.nextInt(3)));
         boolean isRunning = isAlone || random.nextInt(3) == 0;
         return switch (kind) {
@@ -146,12 +168,12 @@ final class ReplicaFaults implements WalFaults {
             case DISK_CORRUPT ->
                 isRunning
                         ? whileRunning("corrupt", id, killed, () -> disk.corrupt(random), () -> crash(id))
-                        : whileDown("corrupt", voters, isAlone, () -> disk.corrupt(random));
+                        : whileDown("corrupt", nodes, isAlone, () -> disk.corrupt(random));
             case DISK_EMPTY ->
                 isRunning
                         ? whileRunning("emptied", id, killed, disk::empty, () -> {})
-                        : whileDown("emptied", voters, isAlone, disk::empty);
-            case DISK_ROLLBACK -> whileDown("rolled back", voters, isAlone, disk::rollBack);
+                        : whileDown("emptied", nodes, isAlone, disk::empty);
+            case DISK_ROLLBACK -> whileDown("rolled back", nodes, isAlone, disk::rollBack);
             default -> throw new IllegalArgumentException(kind.name());
         };
     }
@@ -181,16 +203,16 @@ final class ReplicaFaults implements WalFaults {
     }
 
     /**
-     * The first voter restarts with a damaged disk. Unless that occurs alone, the third disk is full just before, so that only the second
-     * voter has the last records. That voter is killed too, and returns last: a takeover that does not wait for it loses them.
+     * The first node restarts with a damaged disk. Unless that occurs alone, the third disk is full just before, so that only the second
+     * node has the last records. That node is killed too, and returns last: a takeover that does not wait for it loses them.
      */
-    private Disruption whileDown(String state, List<Integer> voters, boolean isAlone, Deed damage) {
-        int id = voters.get(0);
+    private Disruption whileDown(String state, List<Integer> nodes, boolean isAlone, Deed damage) {
+        int id = nodes.get(0);
         String name = "node " + id + " restarts " + state;
         Deed restart = () -> {
             disk(id).snapshot();
             Disruption.rest(STEP);
-            killAtOnce(voters.subList(0, isAlone ? 1 : 2));
+            killAtOnce(nodes.subList(0, isAlone ? 1 : 2));
             damage.run();
             cluster.start(id);
         };
@@ -198,17 +220,17 @@ final class ReplicaFaults implements WalFaults {
             return Disruption.tolerated(name, Duration.ZERO, restart, () -> {});
         }
         return Disruption.of(
-                name + ", kill -9 node " + voters.get(1),
+                name + ", kill -9 node " + nodes.get(1),
                 LONG_FAULT.multipliedBy(2),
                 () -> {
-                    disk(voters.get(2)).fill();
+                    disk(nodes.get(2)).fill();
                     restart.run();
-                    disk(voters.get(2)).free();
+                    disk(nodes.get(2)).free();
                 },
-                () -> cluster.start(voters.get(1)));
+                () -> cluster.start(nodes.get(1)));
     }
 
-    private VoterDisk disk(int id) {
+    private WalDisk disk(int id) {
         return disks.get(id - 1);
     }
 }

@@ -8,11 +8,13 @@ import io.freshet.tests.kit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -25,6 +27,7 @@ public final class Cluster implements AutoCloseable {
     private final LocalCluster layout;
     private final List<ServerProcess> processes;
     private final List<Integer> brokerIds;
+    private final Set<Integer> removed = new HashSet<>();
 
     Cluster(ClusterPlan plan, LocalCluster layout, List<ServerProcess> processes) {
         this.plan = plan;
@@ -49,8 +52,12 @@ public final class Cluster implements AutoCloseable {
         return Objects.requireNonNull(plan.clocks, "The nodes have the machine's clock");
     }
 
+    /** The nodes that are not {@linkplain #remove removed}. */
     public List<Integer> ids() {
-        return layout.nodes().stream().map(LocalClusterNode::id).toList();
+        return layout.nodes().stream()
+                .map(LocalClusterNode::id)
+                .filter(id -> !removed.contains(id))
+                .toList();
     }
 
     public List<Integer> voters() {
@@ -59,11 +66,11 @@ public final class Cluster implements AutoCloseable {
 
     /** The nodes that serve clients. */
     public List<Integer> brokerIds() {
-        return brokerIds;
+        return brokerIds.stream().filter(id -> !removed.contains(id)).toList();
     }
 
     public String bootstrap() {
-        return brokerIds.stream().map(this::bootstrap).collect(Collectors.joining(","));
+        return brokerIds().stream().map(this::bootstrap).collect(Collectors.joining(","));
     }
 
     public String bootstrap(int id) {
@@ -100,6 +107,13 @@ public final class Cluster implements AutoCloseable {
     /** Starts a node that does not run, without waiting until it serves. */
     public void start(int id) {
         node(id).launch();
+        removed.remove(id);
+    }
+
+    /** Stops a broker that is not a voter. It does not belong to the cluster until it is started again. */
+    public void remove(int id) {
+        stop(id);
+        removed.add(id);
     }
 
     /** Selects the distribution for the next starts of a node that does not run. */

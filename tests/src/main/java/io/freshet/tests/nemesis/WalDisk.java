@@ -14,21 +14,26 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a voter's WAL replica: XFS on a loop device. It is mounted inside {@link Namespaces}, so the kernel releases it however the
+ * The disk of a node's WAL replica: XFS on a loop device. It is mounted inside {@link Namespaces}, so the kernel releases it however the
  * run ends. Used by one thread.
  */
-final class VoterDisk {
+final class WalDisk {
     private static final int BLOCK_BYTES = 4096;
 
+    private final Cluster cluster;
+    private final int id;
     private final ServerProcess node;
     private final Path mount;
     private final Path replica;
     private @Nullable Process tracer;
 
-    VoterDisk(Cluster cluster, int id) {
+    WalDisk(Cluster cluster, int id) {
+        this.cluster = cluster;
+        this.id = id;
         node = cluster.node(id);
         mount = cluster.dataDirectory(id).resolve("wal");
         replica = mount.resolve("replica-" + id);
@@ -50,9 +55,17 @@ final class VoterDisk {
         run("truncate -s 2G \"$image\"; mkfs.xfs -q -m reflink=1 \"$image\"; mount -o loop \"$image\" \"$mount\"");
     }
 
-    /** The node must be down. */
-    void remove() throws IOException, InterruptedException {
+    /** Deletes the disk and all other files of the node, which must be down. */
+    void destroyNode() throws IOException, InterruptedException {
         run("umount \"$mount\"; rm \"$image\"");
+        Utils.delete(cluster.dataDirectory(id).toFile());
+    }
+
+    /** Starts a destroyed node with a new disk. */
+    void replaceNode() throws IOException, InterruptedException {
+        cluster.formatAsObserver(id);
+        install();
+        cluster.start(id);
     }
 
     /** Discards the writes that are only in the page cache. The node must be down. */
