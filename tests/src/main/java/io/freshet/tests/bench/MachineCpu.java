@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** CPU seconds of the machine and of this process with its ended children since their starts, from {@code /proc}. */
-final class MachineCpu {
+public final class MachineCpu {
     private static final double CLOCK_TICKS_PER_SECOND = 100;
     private static final int IDLE = 3;
     private static final int WAITING_FOR_DISK = 4;
@@ -18,7 +18,7 @@ final class MachineCpu {
 
     private MachineCpu() {}
 
-    static double allSeconds() {
+    public static double allSeconds() {
         String[] fields = read("/proc/stat").lines().findFirst().orElseThrow().split(" +", -1);
         double ticks = 0;
         for (int i = 0; i <= STOLEN; i++) {

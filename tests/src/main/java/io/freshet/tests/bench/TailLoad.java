@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * which a record was due, so that a stalled producer does not hide what it waited for, and belong to the phase of that
  * moment.
  */
-final class TailLoad implements AutoCloseable {
+public final class TailLoad implements AutoCloseable {
     private static final int RECORD_BYTES = 1024;
     private static final long MAX_MICROS = 60_000_000L;
 
@@ -42,7 +42,7 @@ final class TailLoad implements AutoCloseable {
     private volatile boolean ended;
 
     /** Starts at once. */
-    TailLoad(String bootstrap, String topic, int partitions, int recordsPerSecond, int lingerMs) {
+    public TailLoad(String bootstrap, String topic, int partitions, int recordsPerSecond, int lingerMs) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.partitions = partitions;
@@ -59,20 +59,21 @@ final class TailLoad implements AutoCloseable {
     }
 
     /** p50, p99 and p99.9 in ms. */
-    record Latencies(double[] ackMs, double[] endToEndMs) {}
+    public record Latencies(double[] ackMs, double[] endToEndMs, double ackPercentAbove50Ms) {}
 
-    void beginPhase() {
+    public void beginPhase() {
         phase = new Phase();
     }
 
     /** Ends the phase. Records in flight are not counted. */
-    Latencies endPhase() {
+    public Latencies endPhase() {
         Phase done = phase;
         phase = new Phase();
         if (failure.get() != null) {
             throw new IllegalStateException("The steady load failed", failure.get());
         }
-        return new Latencies(percentiles(done.ack), percentiles(done.endToEnd));
+        return new Latencies(
+                percentiles(done.ack), percentiles(done.endToEnd), 100 - done.ack.getPercentileAtOrBelowValue(50_000));
     }
 
     private static double[] percentiles(Histogram micros) {

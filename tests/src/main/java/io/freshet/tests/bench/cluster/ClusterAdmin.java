@@ -49,7 +49,15 @@ final class ClusterAdmin implements AutoCloseable {
 
     /** Waits until the cluster has that many brokers. */
     void awaitBrokers(int count) throws InterruptedException {
-        await("there are " + count + " brokers", () -> brokers().size() == count);
+        awaitBrokers(count, () -> {});
+    }
+
+    /** @param check ends the wait by throwing an exception */
+    void awaitBrokers(int count, Runnable check) throws InterruptedException {
+        await("there are " + count + " brokers", () -> {
+            check.run();
+            return brokers().size() == count;
+        });
     }
 
     private Set<Integer> brokers() throws InterruptedException, ExecutionException {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Four server processes of one kind on this machine, of which the first three vote in the quorum. Used by one thread. */
+/** Server processes of one kind on this machine, of which the first three vote in the quorum. Used by one thread. */
 record Nodes(List<ServerProcess> processes) implements AutoCloseable {
     static final int COUNT = 4;
     static final int VOTERS = 3;
