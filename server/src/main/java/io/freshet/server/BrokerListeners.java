@@ -32,7 +32,6 @@ final class BrokerListeners implements AutoCloseable {
         this.nodeId = network.config().nodeId();
         this.interBroker = network.config().brokerPeers().name();
         this.server = network.start(new ReplicaGate(
-                interBroker,
                 new Recipient(node.clusterId(), nodeId),
                 () -> ControllerListener.features(node),
                 metadata.replica(),

@@ -272,7 +272,8 @@ public final class MetadataWiring {
 
     /** Returns why a launched node is not ready as a voter, or as the holder of a replica. */
     Supplier<List<String>> watchNode(QuorumNode node, OpenedParts opened) {
-        ReplicaAdmission admission = new ReplicaAdmission(config.nodeId(), node, replica());
+        ReplicaAdmission admission =
+                new ReplicaAdmission(config.nodeId(), config.kafka().rack().orElse(""), node, replica());
         if (!quorum.isController()) {
             return admission::problems;
         }

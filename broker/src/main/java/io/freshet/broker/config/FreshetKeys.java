@@ -352,7 +352,8 @@ public final class FreshetKeys {
                     "The maximum time that a broker waits during a controlled shutdown for other brokers to take"
                             + " over its partitions, in milliseconds. The broker does not wait if there is no other"
                             + " broker or if the controller has not responded for a full session timeout. If 0, the"
-                            + " broker shuts down without moving partitions.")
+                            + " broker shuts down without moving partitions. Any node first uses up to half of this time to wait"
+                            + " until the replicated WALs no longer need its disk.")
             .define(
                     BROKER_DRAINED,
                     BOOLEAN,

@@ -4,22 +4,26 @@ package io.freshet.server.health;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.QuorumNode;
+import io.freshet.server.quorum.ReplicaMembers;
 import io.freshet.wal.replica.LocalReplica;
+import io.freshet.wal.replica.ReplicaNodes;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /** Keeps a started node unready until the WALs that need its replica use it again, so that a rolling restart leaves them two stores. Thread-safe. */
 public final class ReplicaAdmission {
     private final int nodeId;
+    private final String rack;
     private final QuorumNode node;
     private final LocalReplica replica;
 
     private volatile boolean wasAdmitted;
 
-    public ReplicaAdmission(int nodeId, QuorumNode node, LocalReplica replica) {
+    /** @param rack empty if this node has none */
+    public ReplicaAdmission(int nodeId, String rack, QuorumNode node, LocalReplica replica) {
         this.nodeId = nodeId;
+        this.rack = rack;
         this.node = node;
         this.replica = replica;
     }
@@ -29,10 +33,13 @@ public final class ReplicaAdmission {
         if (wasAdmitted || replica.hasFailed() || !isCandidate()) {
             return List.of();
         }
+        List<ReplicaNodes.Node> nodes = ReplicaMembers.of(node.image(), node.voterIds(), node.manifests()::member)
+                .nodes();
+        Candidate self = new Candidate(nodeId, rack, replica.mark(), nodes);
         List<Integer> brokers = node.manifests().wals().stream()
                 .filter(wal -> isWritten(wal)
                         && wal.placement().isReplicated()
-                        && needs(nodeId, replica.mark(), wal.placement().stores(), this::isMember))
+                        && self.isNeededBy(wal.placement().stores()))
                 .map(WalState::brokerId)
                 .toList();
         wasAdmitted = brokers.isEmpty();
@@ -40,11 +47,6 @@ public final class ReplicaAdmission {
                 ? List.of()
                 : List.of("the brokers " + brokers
                         + " do not write their WALs to this node yet; they begin after their next upload");
-    }
-
-    private boolean isWritten(WalState wal) {
-        BrokerRegistration owner = node.image().cluster().broker(wal.brokerId());
-        return owner != null && !owner.fenced() && owner.epoch() == wal.registration();
     }
 
     private boolean isCandidate() {
@@ -55,17 +57,37 @@ public final class ReplicaAdmission {
                         .isPresent();
     }
 
-    private boolean isMember(int id) {
-        return node.voter(id).isPresent() || node.image().cluster().broker(id) != null;
+    private boolean isWritten(WalState wal) {
+        BrokerRegistration owner = node.image().cluster().broker(wal.brokerId());
+        return owner != null && !owner.fenced() && owner.epoch() == wal.registration();
     }
 
-    /** Whether the WAL has a stale position on this node, or a vacant one that this node could take. Any node may fill either. */
-    static boolean needs(int nodeId, Optional<String> mark, List<WalStore> stores, IntPredicate isMember) {
-        return stores.stream()
-                .filter(store -> store.nodeId() == nodeId)
-                .findAny()
-                .map(own -> !mark.equals(Optional.of(own.mark())))
-                .orElseGet(
-                        () -> stores.stream().anyMatch(store -> !store.isMarked() || !isMember.test(store.nodeId())));
+    /** @param nodes all that hold replicas */
+    record Candidate(int id, String rack, Optional<String> mark, List<ReplicaNodes.Node> nodes) {
+        /** Whether the WAL has a stale position on this node, or a vacant one that this node can take. Any node may fill either. */
+        boolean isNeededBy(List<WalStore> stores) {
+            for (WalStore store : stores) {
+                if (store.nodeId() == id) {
+                    return !mark.equals(Optional.of(store.mark()));
+                }
+            }
+            List<ReplicaNodes.Node> working = nodes.stream()
+                    .filter(other ->
+                            stores.stream().anyMatch(store -> store.isMarked() && store.nodeId() == other.id()))
+                    .toList();
+            return working.size() < stores.size() && !mayPreferAnotherRack(working);
+        }
+
+        /** An owner waits for an unavailable node instead of using a rack twice. The racks of dedicated controllers are unknown here. */
+        private boolean mayPreferAnotherRack(List<ReplicaNodes.Node> working) {
+            return !rack.isEmpty()
+                    && working.stream().anyMatch(used -> used.rack() == null || rack.equals(used.rack()))
+                    && nodes.stream()
+                            .filter(other -> other.id() != id && !working.contains(other))
+                            .map(ReplicaNodes.Node::rack)
+                            .anyMatch(other -> other == null
+                                    || other.isEmpty()
+                                    || working.stream().noneMatch(used -> other.equals(used.rack())));
+        }
     }
 }

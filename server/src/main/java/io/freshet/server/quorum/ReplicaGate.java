@@ -21,20 +21,18 @@ import org.apache.kafka.server.common.FinalizedFeatures;
 
 /** The first handler of a broker's requests. It serves the broker's WAL replica, also while the broker cannot serve clients. Thread-safe. */
 public final class ReplicaGate implements RequestHandler {
-    private final String listenerName;
+
     private final StartGate clients;
     private final ApiRouter slots;
     private final RequestHandler versions;
 
-    /** @param listenerName the inter-broker listener. No other serves the replica */
+    /** Any listener serves the replica, because brokers disagree on the inter-broker listener while an operator changes it. */
     public ReplicaGate(
-            String listenerName,
             Recipient self,
             Supplier<FinalizedFeatures> features,
             Replica replica,
             Permissions permissions,
             StartGate clients) {
-        this.listenerName = listenerName;
         this.clients = clients;
         this.slots = new ApiRouter(permissions, AuthorizationChecks::ofBroker);
         ReplicaProtocol.Service service = new ReplicaProtocol.Service(self.clusterId(), self.nodeId(), replica);
@@ -49,9 +47,7 @@ public final class ReplicaGate implements RequestHandler {
 
     @Override
     public void handle(KafkaRequest request) {
-        if (request.body() instanceof EnvelopeRequest envelope
-                && EnvelopeProtocol.WAL_REPLICA.matches(envelope)
-                && request.listenerName().equals(listenerName)) {
+        if (request.body() instanceof EnvelopeRequest envelope && EnvelopeProtocol.WAL_REPLICA.matches(envelope)) {
             slots.handle(request);
         } else if (request.header().apiKey() == ApiKeys.API_VERSIONS && !clients.isOpen()) {
             // SASL needs this response. Clients that get none assume a very old broker, but they retry any later

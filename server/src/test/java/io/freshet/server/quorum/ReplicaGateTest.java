@@ -227,8 +227,7 @@ class ReplicaGateTest implements Replica, Permissions {
                         defaults.withLimits(defaults.limits()
                                 .withMaxFrameBytes(MAX_CLIENT_BYTES)
                                 .withRequestMemoryBytes(1)),
-                        new ReplicaGate(
-                                LISTENER, new Recipient("cluster", 4), FinalizedFeatures::unknown, this, this, clients),
+                        new ReplicaGate(new Recipient("cluster", 4), FinalizedFeatures::unknown, this, this, clients),
                         EnabledApis.stableWithEnvelopes(),
                         meters,
                         clock));
