@@ -65,7 +65,7 @@ final class FoundPlacedWal {
                 findings,
                 isComplete,
                 "the " + wal + " may hold acknowledged records that cannot be read: " + wal.describeProblems()
-                        + (wal.placement().isReplicated()
+                        + (wal.isReplicated()
                                 ? ". A rebuild discards any that were not uploaded, whereas bin/freshet storage restore keeps them"
                                 : ". Restore access, or pass a store's new address with --wal-store"));
     }

@@ -33,6 +33,11 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
         return WalEpochs.isExpress(epoch);
     }
 
+    /** Tools cannot reach its stores: see {@link ReplicaCopies}. */
+    boolean isReplicated() {
+        return placement().isReplicated();
+    }
+
     private boolean usesMainStore() {
         return places.isEmpty() || isExpress();
     }
@@ -259,8 +264,6 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
     public String toString() {
         return places.isEmpty()
                 ? WalEpochs.describe(brokerId, epoch)
-                : new WalPlacement(
-                                version, places.stream().map(WalPlace::recorded).toList())
-                        .describe(brokerId, epoch);
+                : placement().describe(brokerId, epoch);
     }
 }

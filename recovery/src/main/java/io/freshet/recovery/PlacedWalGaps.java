@@ -9,6 +9,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.storage.format.SegmentTrailer;
 import io.freshet.wal.slot.WalExtent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
  * the mirror, which can be older than those in the cluster's object store. Used by one thread.
  */
 final class PlacedWalGaps {
-    static final String UNLESS_ON_VOTERS = " that no surviving voter holds";
+    static final String UNLESS_REPLICATED = " that no surviving replica holds";
 
     private final PlacedWals placed;
     private final ParallelReads reads;
@@ -126,8 +127,8 @@ final class PlacedWalGaps {
         NavigableMap<Long, SlotCopies> found =
                 wal.readAll(reads, start, false).headMap(end.orElse(Long.MAX_VALUE), false);
         boolean hasNewerMarks = current.version() > wal.version();
-        if (state.placement().isReplicated() && hasNewerMarks) {
-            reportUnreadable(state, wal, start);
+        if (wal.isReplicated()) {
+            checkReplicated(wal, start, end, found);
             return;
         }
         if (end.isEmpty() && hasNewerMarks && current.wasWritable() && !(wal.wasWritable() && wal.hasEnoughStores())) {
@@ -144,10 +145,7 @@ final class PlacedWalGaps {
         }
         WalExtent extent = wal.confirmedExtent(start, end, found);
         long hole = extent.endSlot();
-        for (SlotCopies slot : found.headMap(hole).values()) {
-            slots++;
-            recovered.addAll(slot.trailers());
-        }
+        recover(found.headMap(hole).values());
         SlotCopies atEnd = found.get(hole);
         boolean isDamaged =
                 !wal.isExpress() && atEnd != null && !atEnd.damages().isEmpty();
@@ -157,12 +155,26 @@ final class PlacedWalGaps {
         }
     }
 
-    private void reportUnreadable(WalState state, PlacedWal wal, long hole) {
-        String what = "any records in the " + wal + " from slot " + wal.key(hole) + " on";
-        if (state.placement().isReplicated()) {
-            losses.add(what + UNLESS_ON_VOTERS);
-            return;
+    /** Only the copies in the cluster's object store can be checked. */
+    private void checkReplicated(PlacedWal wal, long start, OptionalLong end, NavigableMap<Long, SlotCopies> found) {
+        WalExtent extent = wal.extent(start, end, found);
+        recover(found.headMap(extent.endSlot()).values());
+        if (extent.hasGap() || end.isEmpty()) {
+            losses.add(describeFrom(wal, extent.endSlot()) + UNLESS_REPLICATED);
         }
+    }
+
+    private void recover(Collection<SlotCopies> readable) {
+        slots += readable.size();
+        readable.forEach(slot -> recovered.addAll(slot.trailers()));
+    }
+
+    private static String describeFrom(PlacedWal wal, long slot) {
+        return "any records in the " + wal + " from slot " + wal.key(slot) + " on";
+    }
+
+    private void reportUnreadable(WalState state, PlacedWal wal, long hole) {
+        String what = describeFrom(wal, hole);
         if (wal.hasUnreachableStore()) {
             losses.add(what + ", unless the brokers can reach its stores: " + wal.describeProblems());
             return;

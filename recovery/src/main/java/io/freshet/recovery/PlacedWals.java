@@ -8,6 +8,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.server.inspect.StorageResponses;
 import io.freshet.wal.express.StoreMarks;
 import io.freshet.wal.slot.WalNotes;
 import java.time.Duration;
@@ -63,6 +64,13 @@ final class PlacedWals implements AutoCloseable {
                 .map(store -> new WalPlace(store, client(store.uri())))
                 .toList();
         return new PlacedWal(main, name.brokerId(), name.epoch(), placement.version(), places);
+    }
+
+    /** A WAL that a running node reports. */
+    PlacedWal of(StorageResponses.Wal state) {
+        return of(
+                WalFsck.nameOf(state),
+                state.stores().isEmpty() ? WalPlacement.MAIN : new WalPlacement(1, state.stores()));
     }
 
     private WalStoreClient client(String recordedUri) {
@@ -146,10 +154,11 @@ final class PlacedWals implements AutoCloseable {
      */
     void requireOwnStores(Name name, WalPlacement placement, boolean usesOtherUris) {
         List<String> originals = placement.stores().stream()
+                .filter(store -> !store.isReplica()) // a replica belongs to its quorum
                 .map(WalStore::uri)
                 .filter(uri -> !usesOtherUris || options.uriOf(uri).equals(uri))
                 .toList();
-        if (options.takesOver() || originals.isEmpty() || placement.isReplicated()) {
+        if (options.takesOver() || originals.isEmpty()) {
             return;
         }
         String home = main.await(WalNotes.readHome(main.writable(), name.brokerId(), name.epoch()))

@@ -11,6 +11,7 @@ import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.metadata.mirror.QuorumRestore;
 import io.freshet.server.admission.OwnerObject;
 import io.freshet.server.quorum.ObjectMirrorStore;
+import io.freshet.wal.replica.RestoreGrace;
 import io.freshet.wal.slot.WalNotes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -227,12 +228,14 @@ public final class Restore {
             }
             List<String> losses = gaps.losses();
             if (isAtRest && !losses.isEmpty() && !options.acceptLoss()) {
-                if (losses.stream().anyMatch(loss -> loss.endsWith(PlacedWalGaps.UNLESS_ON_VOTERS))) {
+                if (losses.stream().anyMatch(loss -> loss.endsWith(PlacedWalGaps.UNLESS_REPLICATED))) {
                     throw invalid(
-                            "The records of the last seconds were only on the disks of the voters. A restore can lose:\n  "
+                            "The records of the last seconds were only on the replicas of the WALs. A restore can lose:\n  "
                                     + list(losses)
-                                    + "\nThe directory was not restored. Keep the node ID and the directory wal of each surviving voter, so that the"
-                                    + " brokers recover what it holds, and retry with --accept-loss. Leave running brokers running. If the mirror"
+                                    + "\nThe directory was not restored. Keep the node ID and the directory wal of each surviving node, so that the"
+                                    + " brokers recover what it holds, and retry with --accept-loss. Leave running brokers running, and start the other"
+                                    + " surviving brokers before the voters, because the restored cluster waits only "
+                                    + RestoreGrace.PERIOD.toSeconds() + " seconds for them. If the mirror"
                                     + " was off or stalled (alert FreshetMirrorStalled), use bin/freshet storage fsck --rebuild instead, which keeps all uploaded records");
                 }
                 throw invalid("The metadata mirror is older than the records in " + store.describe()
@@ -255,8 +258,11 @@ public final class Restore {
                 // Otherwise the brokers would wait for the disks that were lost with the quorum.
                 state.manifests().wals().stream()
                         .filter(wal -> wal.placement().isReplicated() && !wal.isSealed())
-                        .forEach(wal ->
-                                store.await(WalNotes.acceptLoss(store.writable(), wal.brokerId(), wal.brokerEpoch())));
+                        .forEach(wal -> store.await(WalNotes.acceptLoss(
+                                store.writable(),
+                                wal.brokerId(),
+                                wal.brokerEpoch(),
+                                new WalNotes.AcceptedLoss(state.summary().endOffset(), wal.startSlot()))));
             }
             report = RestoreReport.of(state, gaps);
         }

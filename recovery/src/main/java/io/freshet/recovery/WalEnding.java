@@ -97,7 +97,7 @@ public final class WalEnding {
         }
         placed.requireOwnStores(name, placement.get(), true);
         PlacedWal wal = placed.of(name, placement.get());
-        if (placement.get().isReplicated()) {
+        if (wal.isReplicated()) {
             return endReplicated(wal, slot.number());
         }
         if (wal.isExpress()) {
@@ -166,19 +166,21 @@ public final class WalEnding {
                 .toList();
     }
 
-    /** Only brokers reach the voters' disks, so they find the end. */
+    /** Only brokers reach the replicas, so they find the end. */
     private Report endReplicated(PlacedWal wal, long slot) {
         if (options.acceptsLoss()) {
-            main.await(WalNotes.acceptLoss(main.writable(), wal.brokerId(), wal.epoch()));
+            main.await(WalNotes.acceptLoss(
+                    main.writable(), wal.brokerId(), wal.epoch(), WalNotes.AcceptedLoss.BY_COMMAND));
         }
         return new Report(
                 wal.key(slot),
                 0,
                 options.acceptsLoss(),
                 0,
-                List.of(
-                        "any records of the " + wal
-                                + " from the first slot on that no available voter holds; none if two voters have intact disks"));
+                List.of("any records of the " + wal
+                        + " from the first slot on that no replica supplies, up to 10 seconds of writes, or more if uploads were failing."
+                        + " Nothing is lost if two of its three replicas are intact. Otherwise, the brokers first wait for each replica's node"
+                        + " to respond or to be removed from the cluster"));
     }
 
     private Report endExpress(PlacedWal wal, long fromSlot) {

@@ -10,9 +10,7 @@ import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -21,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Verifies the S3 and express WALs that the quorum knows. Lost redundancy is a warning; whatever prevents a takeover is a
+ * Verifies the S3, express and replicated WALs that the quorum knows. Lost redundancy is a warning; whatever prevents a takeover is a
  * finding. A problem counts only if the WAL still needs the slot afterwards. Used by one thread.
  */
 final class WalFsck {
@@ -57,48 +55,43 @@ final class WalFsck {
         if (isFreed(state)) {
             return 0;
         }
-        return state.stores().get(0).isReplica() ? checkInReplicas(state) : checkInWalStores(state);
+        PlacedWal wal = placed.of(state);
+        return wal.isReplicated() ? checkInReplicas(state, wal) : checkInWalStores(state, wal);
     }
 
-    /** The stores are read one after another, so only the slots that all of them know as acknowledged are compared. */
-    private long checkInReplicas(StorageResponses.Wal state) {
-        PlacedWal wal = placed.of(nameOf(state), WalPlacement.MAIN);
-        List<StorageResponses.StoreCopies> stores = node.copies(state);
-        Map<Long, Integer> copies = new HashMap<>();
-        stores.forEach(store -> store.slots().forEach(slot -> copies.merge(slot, 1, Integer::sum)));
-        wal.readAll(reads, state.startSlot(), deep).values().stream()
-                .filter(SlotCopies::hasData)
-                .forEach(inMain -> copies.put(inMain.number(), WalPlacement.EXPRESS_QUORUM));
-        long notedEnd = stores.stream()
-                .filter(store -> !store.slots().isEmpty())
-                .mapToLong(StorageResponses.StoreCopies::acknowledgedEndSlot)
-                .min()
-                .orElse(0);
-        long end = isSealed(state) ? state.sealedEndSlot() : Math.max(notedEnd, state.acknowledgedEndSlot());
-        long start = refreshed(state).map(StorageResponses.Wal::startSlot).orElse(end);
-        List<String> problems = stores.stream()
-                .filter(store -> !store.problem().isEmpty())
-                .map(store -> "store " + store.uri() + " does not count: " + store.problem())
-                .toList();
-        if (problems.size() > 1 && !isSealed(state) && new WalPlacement(1, state.stores()).isWritable()) {
+    /**
+     * While the replicas are read, the owner writes, trims and moves the WAL. A slot that was acknowledged by the end of one pass has its
+     * copies throughout the next, unless it is trimmed. So only a second pass can show that a copy is missing.
+     */
+    private long checkInReplicas(StorageResponses.Wal state, PlacedWal wal) {
+        ReplicaCopies first = ReplicaCopies.read(node, state, wal, reads, deep);
+        long end = first.extent().requiredEndSlot();
+        boolean isRedundant = first.with(0, state.startSlot(), end).isEmpty()
+                && first.with(1, state.startSlot(), end).isEmpty();
+        Optional<ReplicaCopies> last = isRedundant
+                ? Optional.of(first)
+                : refreshed(state).map(now -> ReplicaCopies.read(node, now, wal, reads, deep));
+        last.ifPresent(copies -> refreshed(state)
+                .filter(now -> !isFreed(now))
+                .ifPresent(now -> report(wal, copies, now, isSealed(now) ? Math.min(end, now.sealedEndSlot()) : end)));
+        return first.counts().size();
+    }
+
+    private void report(PlacedWal wal, ReplicaCopies copies, StorageResponses.Wal now, long end) {
+        long start = now.startSlot();
+        List<String> problems = copies.problems();
+        if (problems.size() > 1 && !isSealed(now) && wal.wasWritable()) {
             findings.add(
                     Kind.MISSING, wal.key(start), "the " + wal + " cannot be verified: " + String.join("; ", problems));
         } else {
             problems.forEach(problem -> findings.warn(wal + ": " + problem));
         }
-        LongStream.range(start, end)
-                .filter(slot -> !copies.containsKey(slot))
+        copies.with(0, start, end)
                 .forEach(slot -> findings.add(
                         Kind.MISSING,
                         wal.key(slot),
-                        "the slot of the " + wal + " has no valid copy on the voters that respond"));
-        warnOfSingleCopies(
-                wal,
-                LongStream.range(start, end)
-                        .filter(slot -> copies.getOrDefault(slot, 0) == 1)
-                        .boxed()
-                        .toList());
-        return copies.size();
+                        "the slot of the " + wal + " has no valid copy on the nodes that respond"));
+        warnOfSingleCopies(wal, copies.with(1, start, end));
     }
 
     /** The seal, or else the owner and the later slots, determine which slots must exist. The others are verified if they do. */
@@ -150,8 +143,7 @@ final class WalFsck {
         }
     }
 
-    private long checkInWalStores(StorageResponses.Wal state) {
-        PlacedWal wal = placed.of(nameOf(state), new WalPlacement(1, state.stores()));
+    private long checkInWalStores(StorageResponses.Wal state, PlacedWal wal) {
         OptionalLong notedEnd = wal.notedEnd(findings);
         OptionalLong recordedEnd = isSealed(state) ? OptionalLong.of(state.sealedEndSlot()) : notedEnd;
         NavigableMap<Long, SlotCopies> slots = wal.readAll(reads, state.startSlot(), deep);

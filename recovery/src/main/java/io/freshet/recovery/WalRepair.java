@@ -5,21 +5,17 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.common.stream.WalPlacement;
 import io.freshet.recovery.repair.LostRecords;
 import io.freshet.recovery.repair.OffsetRange;
 import io.freshet.server.inspect.StorageResponses;
-import io.freshet.server.inspect.StorageResponses.StoreCopies;
 import io.freshet.wal.slot.WalExtent;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -40,13 +36,10 @@ public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, St
         try (PlacedWals placed = new PlacedWals(store, WalStoreOptions.RECORDED);
                 ParallelReads reads = new ParallelReads(ObjectCopier.THREADS)) {
             for (StorageResponses.Wal state : node.wals()) {
-                WalPlacement placement =
-                        state.stores().isEmpty() ? WalPlacement.MAIN : new WalPlacement(1, state.stores());
                 if (!state.ownerAlive() && !WalFsck.isFreed(state)) {
-                    PlacedWals.Name name = WalFsck.nameOf(state);
-                    Optional<BlockedWal> inspected = placement.isReplicated()
-                            ? inspectReplicas(state, placed.of(name, WalPlacement.MAIN), reads)
-                            : inspect(state, placed.of(name, placement), reads);
+                    PlacedWal wal = placed.of(state);
+                    Optional<BlockedWal> inspected =
+                            wal.isReplicated() ? inspectReplicas(state, wal, reads) : inspect(state, wal, reads);
                     inspected
                             // A takeover that has progressed meanwhile deletes slots.
                             .filter(blocked -> node.wals().contains(state))
@@ -98,40 +91,22 @@ public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, St
         return Optional.of(new BlockedWal(key, damage, "", lost(slots, extent.endSlot())));
     }
 
-    /** A takeover that can do without a voter seals the WAL at once, so an unsealed one waits for it. */
-    private Optional<BlockedWal> inspectReplicas(StorageResponses.Wal state, PlacedWal inMain, ParallelReads reads) {
-        List<StoreCopies> stores = node.copies(state);
-        Set<Long> readable = new HashSet<>();
-        stores.forEach(copies -> readable.addAll(copies.slots()));
-        inMain.readAll(reads, state.startSlot(), true).values().stream()
-                .filter(SlotCopies::hasData)
-                .forEach(slot -> readable.add(slot.number()));
-        long firstMissing = state.startSlot();
-        while (readable.contains(firstMissing)) {
-            firstMissing++;
-        }
-        String problems = stores.stream()
-                .filter(copies -> !copies.problem().isEmpty())
-                .map(copies -> "; " + copies.uri() + ": " + copies.problem())
-                .collect(Collectors.joining());
-        boolean isSealed = WalFsck.isSealed(state);
-        long requiredEnd = isSealed
-                ? state.sealedEndSlot()
-                : stores.stream()
-                        .mapToLong(StoreCopies::acknowledgedEndSlot)
-                        .max()
-                        .orElse(0);
-        if (firstMissing >= requiredEnd && (isSealed || problems.isEmpty())) {
+    private Optional<BlockedWal> inspectReplicas(StorageResponses.Wal state, PlacedWal wal, ParallelReads reads) {
+        ReplicaCopies copies = ReplicaCopies.read(node, state, wal, reads, true);
+        WalExtent extent = copies.extent();
+        if (!extent.hasGap() && (extent.isRecorded() || copies.proof().isComplete())) {
             return Optional.empty();
         }
-        String key = inMain.key(firstMissing);
+        String key = wal.key(extent.endSlot());
         return Optional.of(new BlockedWal(
                 key,
-                "the takeover of the replicated WAL of broker " + state.brokerId() + " waits at this slot" + problems,
-                "Start any unavailable voters, and retry. "
-                        + (isSealed
-                                ? "The WAL" + WalEnding.IS_SEALED
-                                : "If their disks are permanently lost, run " + endWal(key)),
+                "the takeover of the " + wal + " waits at this slot"
+                        + copies.problems().stream()
+                                .map(problem -> "; " + problem)
+                                .collect(Collectors.joining()),
+                extent.isRecorded()
+                        ? "Start any unavailable nodes, and retry. The WAL" + WalEnding.IS_SEALED
+                        : copies.proof().remedy(key),
                 List.of()));
     }
 

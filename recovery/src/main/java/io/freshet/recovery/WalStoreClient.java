@@ -28,7 +28,7 @@ final class WalStoreClient implements AutoCloseable {
         String foundOwner = "";
         try {
             if (WalStore.isReplica(uri)) {
-                throw new FreshetException(ErrorKind.UNAVAILABLE, "only brokers read the disk of a voter");
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "only brokers read replicas");
             }
             opened = OpenStore.open(uri, timeout);
             found = opened.await(StoreMarks.read(opened.writable())).orElse("");

@@ -7,10 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StoreMark;
-import io.freshet.common.stream.WalPlacement;
-import io.freshet.common.stream.WalState;
-import io.freshet.common.stream.WalStore;
-import io.freshet.server.inspect.StorageResponses.StoreCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,31 +172,6 @@ class WalEndingTest {
         assertThat(repair.find()).singleElement().matches(repair::end);
         assertThat(repair.find()).isEmpty();
         assertThat(wal.takeOver()).isEqualTo(slot);
-    }
-
-    @Test
-    void aRepairListsAReplicatedWalThatCannotBeTakenOver() {
-        WalRepair repair = new WalRepair(wal, wal.main, Map::of);
-        WalPlacement voters = new WalPlacement(
-                1, List.of(WalStore.replica(1, "a"), WalStore.replica(2, "b"), WalStore.replica(3, "c")));
-        wal.state = new WalState(1, wal.epoch, 0, WalState.NOT_SEALED, voters);
-        StoreCopies intact = new StoreCopies("node://2", "", List.of(0L, 1L), 1);
-        wal.copies = List.of(intact);
-        assertThat(repair.find()).isEmpty();
-        wal.copies = List.of(new StoreCopies("node://2", "", List.of(1L), 1));
-        assertThat(repair.find()).extracting(WalRepair.BlockedWal::slot).containsExactly(wal.key(0));
-
-        wal.copies = List.of(intact, new StoreCopies("node://1", "cannot connect", List.of(), 0));
-        assertThat(repair.find())
-                .singleElement()
-                .matches(blocked -> !repair.end(blocked) && blocked.remedy().contains("end-wal " + wal.key(2)));
-
-        wal.state = new WalState(1, wal.epoch, 0, 2, voters);
-        assertThat(repair.find()).isEmpty();
-        wal.state = new WalState(1, wal.epoch, 0, 3, voters);
-        assertThat(repair.find())
-                .singleElement()
-                .matches(blocked -> blocked.remedy().contains("already sealed"));
     }
 
     @Test

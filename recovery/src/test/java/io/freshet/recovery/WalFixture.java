@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -65,7 +66,7 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     final OpenStore main;
     final ParallelReads reads = new ParallelReads(2);
     boolean isOwnerAlive;
-    List<StorageResponses.StoreCopies> copies = List.of();
+    Supplier<List<StorageResponses.StoreCopies>> copies = List::of;
     volatile WalState state;
     volatile Map<Long, Long> sealedEnds = Map.of();
 
@@ -251,7 +252,7 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
 
     @Override
     public List<StorageResponses.StoreCopies> copies(StorageResponses.Wal wal) {
-        return copies;
+        return copies.get();
     }
 
     @Override

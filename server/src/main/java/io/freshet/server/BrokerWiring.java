@@ -387,7 +387,8 @@ final class BrokerWiring {
                 stores.opener(),
                 stores.owner(),
                 Math.max(sessionMs, stores.ownerLeaseMs()),
-                stores.replicas());
+                stores.replicas(),
+                stores.grace());
     }
 
     /** Omits what the cluster does not use. */

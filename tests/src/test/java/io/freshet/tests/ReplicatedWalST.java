@@ -82,7 +82,7 @@ class ReplicatedWalST {
             cluster.start(2);
 
             for (int id : cluster.ids()) {
-                Pattern advice = Pattern.compile("voter 3 is unavailable.* end-wal (wal/" + id + "/\\S+)");
+                Pattern advice = Pattern.compile("node 3 is unavailable.* end-wal (wal/" + id + "/\\S+)");
                 String slot = await().atMost(TIMEOUT)
                         .until(() -> advice.matcher(cluster.log(1) + cluster.log(2)), Matcher::find)
                         .group(1);
@@ -120,7 +120,7 @@ class ReplicatedWalST {
             Command rejected =
                     storage("restore", "--config", cluster.propertiesFile(1).toString());
             assertThat(rejected.code()).isEqualTo(1);
-            assertThat(rejected.errors()).contains("no surviving voter holds", "--accept-loss");
+            assertThat(rejected.errors()).contains("no surviving replica holds", "--accept-loss");
             for (int id : cluster.ids()) {
                 storage(
                                 "restore",

@@ -4,6 +4,7 @@ package io.freshet.server.inspect;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalStore;
+import io.freshet.wal.replica.EndProof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,12 @@ public final class StorageResponses {
      * @param problem why the store does not count; empty if it does
      * @param slots those with a valid copy
      * @param acknowledgedEndSlot how far the owner had acknowledged when it wrote the last of them
+     * @param response null from a node of release 0.5.0
      */
-    public record StoreCopies(String uri, String problem, List<Long> slots, long acknowledgedEndSlot) {}
+    public record StoreCopies(
+            String uri,
+            String problem,
+            List<Long> slots,
+            long acknowledgedEndSlot,
+            EndProof.@Nullable Response response) {}
 }

@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.server.inspect.StorageResponses;
+import io.freshet.wal.replica.EndProof.Response;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaSlots;
 import io.freshet.wal.replica.Replicas;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Verifies the copies of a replicated WAL for {@code fsck}, which has no access to the voters' disks. Blocks; thread-safe. */
+/** Verifies the copies of a replicated WAL for {@code fsck} and {@code repair}, which cannot reach its replicas. Blocks; thread-safe. */
 public record ReplicaCheck(Replicas replicas, SlotFormat format) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -33,13 +34,15 @@ public record ReplicaCheck(Replicas replicas, SlotFormat format) {
         ReplicaSlots slots = replicas.slots(wal.brokerId(), wal.brokerEpoch(), store);
         List<Long> valid = new ArrayList<>();
         long acknowledgedEnd = 0;
-        String problem = "";
+        String problem;
+        Response response;
         try {
             if (!store.isMarked()) {
                 throw new FreshetException(ErrorKind.UNAVAILABLE, "the WAL's owner does not use it");
             }
             Replica.Contents contents = Waiting.on("the listing", TIMEOUT, slots.list());
-            problem = contents.standing() == Replica.Standing.LOST ? "its disk was emptied or is damaged" : "";
+            response = Response.of(contents.standing());
+            problem = response == Response.LOST ? "its disk was emptied or is damaged" : "";
             for (long slot : new TreeSet<>(contents.sizes().keySet()).tailSet(wal.startSlot())) {
                 Optional<SlotFormat.SlotContent> content =
                         read(slots, new SlotFormat.SlotKey(wal.brokerId(), wal.brokerEpoch(), slot));
@@ -49,9 +52,10 @@ public record ReplicaCheck(Replicas replicas, SlotFormat format) {
                 }
             }
         } catch (FreshetException e) {
+            response = Response.of(e);
             problem = String.valueOf(e.getMessage());
         }
-        return new StorageResponses.StoreCopies(store.uri(), problem, valid, acknowledgedEnd);
+        return new StorageResponses.StoreCopies(store.uri(), problem, valid, acknowledgedEnd, response);
     }
 
     /** Empty if the copy is damaged, or was trimmed meanwhile. */

@@ -4,11 +4,9 @@ package io.freshet.wal.replica;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.wal.replica.Replica.Standing;
+import io.freshet.wal.replica.EndProof.Response;
 import io.freshet.wal.slot.QuorumSlots;
-import io.freshet.wal.slot.SlotPlace;
 import io.freshet.wal.slot.WalKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides from the responses to its fences where a replicated WAL can end. An acknowledged slot was confirmed by a pair of the marked
- * stores, so every such pair must be ruled out. wal/design/replicated-wal.pml checks the rule. Used by tasks only.
- */
+/** Fences the replicas of a WAL, and applies {@link EndProof} to their responses. Used by tasks only. */
 final class ReplicaFences {
     private final WalState wal;
     private final QuorumSlots<ReplicaPlace> slots;
@@ -35,19 +30,16 @@ final class ReplicaFences {
             this.place = place;
         }
 
-        boolean lacks(long slot) {
-            return contents != null && !contents.sizes().containsKey(slot);
-        }
-
         /** A replica whose copy has proved to be corrupt or missing is damaged, even if it has not noticed that. */
-        boolean mayHaveLost(long slot) {
-            return lacks(slot)
-                    ? is(Standing.LOST)
-                    : contents != null && !place.dataSizes().containsKey(slot);
-        }
-
-        boolean is(Standing standing) {
-            return contents != null && contents.standing() == standing;
+        Response about(long slot) {
+            if (contents == null) {
+                return Response.of(failure);
+            }
+            if (!contents.sizes().containsKey(slot)) {
+                return Response.of(contents.standing());
+            }
+            // Its response arrived after the slot was found to be missing.
+            return place.dataSizes().containsKey(slot) ? Response.UNAVAILABLE : Response.LOST;
         }
 
         @Override
@@ -81,56 +73,28 @@ final class ReplicaFences {
 
     /** Completes with true if the slot was not and cannot be acknowledged, and with false if it has data. Fails if that is unknown. */
     CompletableFuture<Boolean> isEnd(long slot) {
-        if (isRuledOut(slot)) {
+        if (proof(slot).isComplete()) {
             return CompletableFuture.completedFuture(true);
         }
         return responses().thenApply(done -> {
-            if (!slots.hasData(slot) && !isRuledOut(slot)) {
-                boolean mayReturn = fences.stream().anyMatch(fence -> fence.contents == null);
-                throw unknownEnd((mayReturn
-                                ? "It continues when the unavailable nodes return, even one with an empty disk. If they cannot,"
-                                : "If the disks cannot be brought back,")
-                        + " keep the records that the others hold with:"
-                        + " bin/freshet storage end-wal "
-                        + ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot)
-                        + " --accept-loss --bucket URI. That loses nothing if two of them have intact disks");
+            if (!slots.hasData(slot) && !proof(slot).isComplete()) {
+                throw unknownEnd(proof(slot).remedy(ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot)));
             }
             return !slots.hasData(slot);
         });
     }
 
-    private boolean isRuledOut(long slot) {
-        List<Fence> inDoubt = fences.stream()
-                .filter(fence -> !(fence.lacks(slot) && fence.is(Standing.CURRENT)))
-                .toList();
-        // One of these disks may have lost the slot, but then the other one of its pair would have it.
-        return inDoubt.size() < WalPlacement.EXPRESS_QUORUM
-                || (inDoubt.stream().allMatch(fence -> fence.lacks(slot) || fence.mayHaveLost(slot))
-                        && inDoubt.stream()
-                                        .filter(fence -> fence.mayHaveLost(slot))
-                                        .count()
-                                <= 1);
+    /** What the responses so far prove about a slot without data. */
+    EndProof proof(long slot) {
+        return new EndProof(fences.stream()
+                .collect(Collectors.toMap(fence -> fence.place.store().nodeId(), fence -> fence.about(slot))));
     }
 
-    /** For an operator who accepts a loss. Fails if the nodes that do not respond may be the only ones with the slots. */
-    CompletableFuture<Void> whenSurvivorsResponded() {
-        return responses().thenRun(() -> {
-            long silent = fences.stream()
-                    .filter(fence -> fence.contents == null && !SlotPlace.isFinal(fence.failure))
-                    .count();
-            boolean hasSurvivor = fences.stream().anyMatch(fence -> fence.contents != null && !fence.is(Standing.LOST));
-            if (silent > (hasSurvivor ? 1 : 0)) {
-                throw unknownEnd(
-                        "Start the unavailable nodes. If they cannot return, unregister the brokers and remove the voters from the quorum");
-            }
-        });
-    }
-
-    private CompletableFuture<Void> responses() {
+    CompletableFuture<Void> responses() {
         return CompletableFuture.allOf(fences.stream().map(fence -> fence.ended).toArray(CompletableFuture<?>[]::new));
     }
 
-    private FreshetException unknownEnd(String remedy) {
+    FreshetException unknownEnd(String remedy) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "The takeover of " + WalKey.nameOf(wal) + " cannot prove that it has found all acknowledged records: "

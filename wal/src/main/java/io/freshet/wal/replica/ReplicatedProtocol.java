@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param main the cluster's object store
  */
-public record ReplicatedProtocol(Replicas replicas, ObjectStore main) implements SlotProtocol {
+public record ReplicatedProtocol(Replicas replicas, ObjectStore main, RestoreGrace grace) implements SlotProtocol {
     /** Bounds the records that the loss of two disks can take with it. */
     public static final long UPLOAD_AGE_MS = 10_000;
 
@@ -67,6 +67,6 @@ public record ReplicatedProtocol(Replicas replicas, ObjectStore main) implements
 
     @Override
     public EndRule endRule(EndRule.Parts parts, WalState wal) {
-        return new ReplicatedEnd(main, wal, slots(wal, parts.format(), parts.retries()), parts.retries());
+        return new ReplicatedEnd(this, parts, wal);
     }
 }

@@ -11,7 +11,6 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.express.StoreClaims;
-import io.freshet.wal.replica.ReplicatedProtocol;
 import io.freshet.wal.slot.FenceWatch;
 import io.freshet.wal.slot.LaneRetries;
 import io.freshet.wal.slot.S3WalConfig;
@@ -81,7 +80,7 @@ final class WalOpening {
 
     private CompletableFuture<WalPlacement> claim(List<String> uris) {
         return uris.isEmpty() && WalEpochs.isExpress(config.brokerEpoch())
-                ? new ReplicatedProtocol(stores.replicas(), stores.main()).place(config.brokerId(), retries)
+                ? stores.replicated().place(config.brokerId(), retries)
                 : awaitStore(() -> new StoreClaims(stores, uris, retries, randomness).run());
     }
 

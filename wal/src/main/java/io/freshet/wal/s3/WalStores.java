@@ -10,6 +10,7 @@ import io.freshet.wal.express.ExpressProtocol;
 import io.freshet.wal.express.WalStoreOwner;
 import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.replica.ReplicatedProtocol;
+import io.freshet.wal.replica.RestoreGrace;
 import io.freshet.wal.slot.SlotProtocol;
 import java.util.function.Function;
 
@@ -26,8 +27,18 @@ public record WalStores(
         Function<String, ObjectStore> opener,
         WalStoreOwner owner,
         long ownerLeaseMs,
-        Replicas replicas)
+        Replicas replicas,
+        RestoreGrace grace)
         implements Buckets {
+    public WalStores(
+            ObjectStore main,
+            Function<String, ObjectStore> opener,
+            WalStoreOwner owner,
+            long ownerLeaseMs,
+            Replicas replicas) {
+        this(main, opener, owner, ownerLeaseMs, replicas, new RestoreGrace());
+    }
+
     /** For a process that reaches no replicas. */
     public WalStores(ObjectStore main, Function<String, ObjectStore> opener, WalStoreOwner owner, long ownerLeaseMs) {
         this(main, opener, owner, ownerLeaseMs, Replicas.NONE);
@@ -52,9 +63,13 @@ public record WalStores(
         return placement.isMain() ? main : open(placement.stores().get(0).uri());
     }
 
+    ReplicatedProtocol replicated() {
+        return new ReplicatedProtocol(replicas, main, grace);
+    }
+
     SlotProtocol protocolOf(WalPlacement placement) {
         if (placement.isReplicated()) {
-            return new ReplicatedProtocol(replicas, main);
+            return replicated();
         }
         return placement.stores().size() > 1 ? new ExpressProtocol(this) : new SingleStoreProtocol(this);
     }

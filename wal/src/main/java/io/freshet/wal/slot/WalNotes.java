@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
@@ -28,6 +29,9 @@ public final class WalNotes {
     private static final String HOME = "home ";
     private static final String STORE = "store ";
     private static final String NO_MARK = "-";
+    private static final String ACCEPT_LOSS = "accept-loss";
+    private static final String RESTORED = "restored ";
+    private static final String START = "start ";
 
     private WalNotes() {}
 
@@ -61,13 +65,42 @@ public final class WalNotes {
                 ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(List.of("broker " + byBrokerId)));
     }
 
-    /** Lets brokers end a replicated WAL with the slots that they can read. Such a WAL has no other use for the key. */
-    public static CompletableFuture<Void> acceptLoss(ObjectStore main, int brokerId, long walEpoch) {
-        return main.put(ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(List.of("accept-loss")));
+    /**
+     * An operator's permission to end a replicated WAL with the slots that can be read.
+     *
+     * @param restoredOffset the end of the mirror from which the quorum was restored; -1 for {@code end-wal}
+     * @param maxStartSlot an owner that trims its WAL further has survived the restore, so its later slots are not covered
+     */
+    public record AcceptedLoss(long restoredOffset, long maxStartSlot) {
+        public static final AcceptedLoss BY_COMMAND = new AcceptedLoss(-1, Long.MAX_VALUE);
+
+        public boolean isOfRestore() {
+            return restoredOffset >= 0;
+        }
+
+        public boolean appliesTo(WalState wal) {
+            return wal.startSlot() <= maxStartSlot;
+        }
     }
 
-    public static CompletableFuture<Boolean> isLossAccepted(ObjectStore main, int brokerId, long walEpoch) {
-        return main.stat(ObjectKeys.walTakeoverKey(brokerId, walEpoch)).thenApply(Optional::isPresent);
+    /** A replicated WAL has no other use for the key. */
+    public static CompletableFuture<Void> acceptLoss(ObjectStore main, int brokerId, long walEpoch, AcceptedLoss loss) {
+        List<String> lines = loss.isOfRestore()
+                ? List.of(ACCEPT_LOSS, RESTORED + loss.restoredOffset(), START + loss.maxStartSlot())
+                : List.of(ACCEPT_LOSS);
+        return main.put(ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(lines));
+    }
+
+    public static CompletableFuture<Optional<AcceptedLoss>> readAcceptedLoss(
+            ObjectStore main, int brokerId, long walEpoch) {
+        return read(
+                main,
+                ObjectKeys.walTakeoverKey(brokerId, walEpoch),
+                lines -> lines.size() == 1
+                        ? AcceptedLoss.BY_COMMAND
+                        : new AcceptedLoss(
+                                Long.parseLong(value(lines.get(1), RESTORED)),
+                                Long.parseLong(value(lines.get(2), START))));
     }
 
     private static List<ByteBuffer> encodeEnd(long endSlot) {

@@ -5,6 +5,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.express.WalStoreOwner;
 import io.freshet.wal.replica.Replicas;
+import io.freshet.wal.replica.RestoreGrace;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.slot.S3WalConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -27,6 +28,7 @@ final class ExpressCluster {
 
     String lastWait = "";
     S3WalConfig.Batching batching = S3WalConfig.Batching.FAST;
+    private final RestoreGrace grace = new RestoreGrace();
     Replicas replicas = Replicas.NONE;
 
     ExpressCluster() {
@@ -42,7 +44,8 @@ final class ExpressCluster {
                 uri -> (reached.contains(uri) ? stores.get(URIS.indexOf(uri)) : unreachable).client(host),
                 new WalStoreOwner("cluster", new UUID(1, 1), quorum::states),
                 LEASE_MS,
-                replicas);
+                replicas,
+                grace);
     }
 
     CompletableFuture<S3Wal> start(List<String> uris) {

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.replica.ReplicaDisk;
+import io.freshet.wal.replica.ReplicaNodes.Role;
+import io.freshet.wal.replica.RestoreGrace;
 import io.freshet.wal.slot.WalNotes;
+import io.freshet.wal.slot.WalNotes.AcceptedLoss;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -72,10 +75,15 @@ class ReplicatedWalTest {
     }
 
     private void acceptLoss() {
+        acceptLoss(AcceptedLoss.BY_COMMAND);
+    }
+
+    private void acceptLoss(AcceptedLoss loss) {
         runtime.await(WalNotes.acceptLoss(
                 cluster.main.client(runtime.host()),
                 ExpressCluster.BROKER,
-                cluster.wal().brokerEpoch()));
+                cluster.wal().brokerEpoch(),
+                loss));
     }
 
     private void empty(int id) throws IOException {
@@ -214,19 +222,61 @@ class ReplicatedWalTest {
                 .hasMessageContainingAll("node 0 has an empty or damaged disk", "--accept-loss");
         acceptLoss();
         voters.down.add(2);
-        assertThatThrownBy(this::takeOver).hasMessageContaining("Start the unavailable nodes");
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start node 2, which may hold the only copies");
         voters.down.clear();
         assertThat(takeOver()).isEqualTo(1);
     }
 
     @Test
-    void anAcceptedLossWaitsForTwoUnavailableVotersUntilOneIsRemoved() {
+    void anAcceptedLossWaitsForEachNodeThatMayHoldTheOnlyCopyUntilItIsRemoved() {
         writeTwoSlots();
         voters.down.addAll(List.of(0, 1));
         acceptLoss();
-        assertThatThrownBy(this::takeOver).hasMessageContaining("remove the voters from the quorum");
+        assertThatThrownBy(this::takeOver).hasMessageContainingAll("Start nodes 0 and 1", "unregister", "--id 1");
         voters.remove(0);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start node 1, which may hold the only copies");
+        voters.remove(1);
         assertThat(takeOver()).isEqualTo(1);
+    }
+
+    /** Only node 1 has both slots after the restore, and it does not respond. */
+    private void restoreWithout(Role role) throws IOException {
+        writeTwoSlots();
+        empty(0);
+        empty(2);
+        voters.role = role;
+        voters.down.add(1);
+        acceptLoss(new AcceptedLoss(100, 0));
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start node 1 now");
+        runtime.advance(RestoreGrace.PERIOD.toMillis());
+    }
+
+    @Test
+    void aRestoredClusterAbandonsABrokerThatDoesNotReturn() throws IOException {
+        restoreWithout(Role.ABSENT);
+        assertThat(takeOver()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER", "BROKER"})
+    void aRestoredClusterWaitsForAVoterAndForABrokerThatHasRegistered(Role role) throws IOException {
+        restoreWithout(role);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("Start node 1 now");
+        voters.down.clear();
+        assertThat(takeOver()).isEqualTo(2);
+    }
+
+    @Test
+    void aRestoreAcceptsNoLaterLossOfAnOwnerThatSurvivedIt() throws IOException {
+        S3Wal wal = open("---");
+        append(wal);
+        acceptLoss(new AcceptedLoss(100, 0));
+        runtime.await(wal.trim(1));
+        append(wal, 2);
+        cluster.quorum.register();
+        empty(0);
+        empty(1);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("--accept-loss");
     }
 
     @Test
