@@ -92,10 +92,13 @@ public final class ProcessStorage {
             misleadings.add(driver::explains);
             this.objects = over(driver);
             WalStores main = WalStores.of(objects);
-            SimVoters voters = world.voters();
-            this.walStores = voters == null
+            DiskNodes nodes = world.diskNodes();
+            this.walStores = nodes == null
                     ? main
-                    : new WalStores(objects, main.opener(), main.owner(), 0, voters.connect(process));
+                    : world.sabotage.walStores(
+                            new WalStores(objects, main.opener(), main.owner(), 0, nodes.connect(process)),
+                            world,
+                            process);
         } else {
             this.objects = connect(buckets, buckets.main());
             buckets.all().forEach(bucket -> walBuckets.put(bucket.uri(), connect(buckets, bucket)));
@@ -228,7 +231,7 @@ public final class ProcessStorage {
                         settings,
                         walStores,
                         stores.stream().map(SimBucket::uri).toList(),
-                        ports.wals(),
+                        world.sabotage.registry(ports.wals()),
                         slotFormat(),
                         slotServices())
                 .thenAccept(slots -> slotWals.put(lane, slots));
@@ -257,9 +260,9 @@ public final class ProcessStorage {
             lane = new AuditedWal(
                     lane, slot -> buckets.audit().acknowledges(place.brokerId, slots.brokerEpoch(), slot, leaseLeftMs));
         }
-        SimVoters voters = world.voters();
-        if (voters != null && slots.isExpress()) {
-            lane = new AuditedWal(lane, slot -> voters.audit.acknowledges(place.brokerId, slots.brokerEpoch(), slot));
+        DiskNodes nodes = world.diskNodes();
+        if (nodes != null && slots.isExpress()) {
+            lane = new AuditedWal(lane, slot -> nodes.audit.acknowledges(place.brokerId, slots.brokerEpoch(), slot));
         }
         return world.sabotage.wal(lane, process, random.fork());
     }
@@ -269,7 +272,7 @@ public final class ProcessStorage {
     }
 
     private S3WalConfig s3Config(long walEpoch) {
-        if (world.voters() != null && WalEpochs.isExpress(walEpoch) && random.chance(0.7)) {
+        if (world.diskNodes() != null && WalEpochs.isExpress(walEpoch) && random.chance(0.7)) {
             return new S3WalConfig(
                     place.brokerId,
                     walEpoch,

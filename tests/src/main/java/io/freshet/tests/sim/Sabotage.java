@@ -3,6 +3,7 @@ package io.freshet.tests.sim;
 
 import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.broker.partition.UndoAccess;
+import io.freshet.common.stream.WalState;
 import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
@@ -12,6 +13,7 @@ import io.freshet.wal.replica.Replica;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalStores;
 import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalRegistry;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -71,17 +73,27 @@ public class Sabotage {
         return true;
     }
 
-    /** The stores that the WALs of a process are given, in a run with {@link WalBuckets}. */
+    /** The stores that the WALs of a process are given, in a run with {@link WalBuckets} or replicas. */
     public WalStores walStores(WalStores real, World world, SimProcess process) {
         return real;
     }
 
-    /** Whether the replica of a voter syncs its files. */
-    public boolean syncsReplica(SimProcess voter) {
+    /** Whether the replica of a node syncs its files. */
+    public boolean syncsReplica(SimProcess node) {
         return true;
     }
 
-    /** How a voter responds to a listing or a fence. */
+    /** Whether a leaving node waits for this WAL if it has the node's mark. */
+    public boolean delaysLeaving(WalState wal) {
+        return true;
+    }
+
+    /** The quorum as the owner of a WAL sees it. */
+    public WalRegistry registry(WalRegistry real) {
+        return real;
+    }
+
+    /** How a replica responds to a listing or a fence. */
     public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
         return real.list(wal, fences);
     }

@@ -50,7 +50,7 @@ public final class SimMain {
         kinds.add(new SimKind(
                 "express", (seed, states, trace) -> Simulation.runOnBuckets(seed, Sabotage.NONE, states, trace)));
         kinds.add(new SimKind(
-                "replicated", (seed, states, trace) -> Simulation.runOnVoters(seed, Sabotage.NONE, states, trace)));
+                "replicated", (seed, states, trace) -> Simulation.runOnReplicas(seed, Sabotage.NONE, states, trace)));
         kinds.add(new SimKind(
                 "quorum", (seed, states, trace) -> QuorumSimulation.run(seed, QuorumSabotage.NONE, states, trace)));
         kinds.add(new SimKind(

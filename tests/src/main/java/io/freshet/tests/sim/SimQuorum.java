@@ -183,9 +183,9 @@ final class SimQuorum implements MetadataLog {
         if (buckets != null) {
             buckets.audit().committed(state.image());
         }
-        SimVoters voters = world.voters();
-        if (voters != null) {
-            voters.audit.committed();
+        DiskNodes nodes = world.diskNodes();
+        if (nodes != null) {
+            nodes.audit.committed();
         }
         followers.forEach(SimFollower::onCommit);
     }

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The disk of a voter, with a page cache. A power loss keeps, drops or garbles each sector that was not synced. */
+/** The disk of a replica, with a page cache. A power loss keeps, drops or garbles each sector that was not synced. */
 final class SimReplicaDisk {
     private static final int SECTOR_BYTES = 512;
+
+    final String rack;
 
     private final World world;
     private final ReplicaAudit audit;
@@ -45,7 +47,8 @@ final class SimReplicaDisk {
         }
     }
 
-    SimReplicaDisk(World world, ReplicaAudit audit) {
+    SimReplicaDisk(World world, ReplicaAudit audit, String rack) {
+        this.rack = rack;
         this.world = world;
         this.audit = audit;
         this.random = world.random.fork();

@@ -26,10 +26,13 @@ final class Simulation {
     /** Waiting for the sweeps costs as much as the rest of a run. */
     private static final double SETTLED_BUCKET_RUNS = 0.2;
 
+    private static final double QUIET_RUNS = 0.4;
+    private static final long QUIET_MS = 3_000;
+
     private final World world;
     private final Chaos chaos;
     private final @Nullable BucketChaos bucketChaos;
-    private final @Nullable VoterChaos voterChaos;
+    private final @Nullable DiskNodeChaos diskNodeChaos;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimConsumer> consumers = new ArrayList<>();
 
@@ -39,7 +42,7 @@ final class Simulation {
     private enum Stores {
         MAIN,
         BUCKETS,
-        VOTERS
+        REPLICAS
     }
 
     private Simulation(
@@ -47,14 +50,14 @@ final class Simulation {
         List<List<String>> lanes = switch (stores) {
             case MAIN -> World.LANES;
             case BUCKETS -> WalBuckets.LANES;
-            case VOTERS -> SimVoters.LANES;
+            case REPLICAS -> DiskNodes.LANES;
         };
         this.world = new World(seed, lanes, sabotage, states, trace);
         world.found(new SimQuorum(world, states.lend()));
         this.chaos = new Chaos(world);
         this.bucketChaos =
                 stores == Stores.BUCKETS ? new BucketChaos(world, world.addBuckets(LEASE_MS), STEP_MS) : null;
-        this.voterChaos = stores == Stores.VOTERS ? new VoterChaos(world, world.addVoters(), chaos) : null;
+        this.diskNodeChaos = stores == Stores.REPLICAS ? new DiskNodeChaos(world, world.addDiskNodes(), chaos) : null;
     }
 
     /** Runs one seed. An exception that the product throws where it must not counts as a violation. */
@@ -67,9 +70,9 @@ final class Simulation {
         return run(seed, Stores.BUCKETS, sabotage, states, trace);
     }
 
-    /** A run whose express WALs are replicated on the disks of voters. */
-    static Outcome runOnVoters(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
-        return run(seed, Stores.VOTERS, sabotage, states, trace);
+    /** A run whose express WALs are replicated on the disks of nodes. */
+    static Outcome runOnReplicas(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        return run(seed, Stores.REPLICAS, sabotage, states, trace);
     }
 
     private static Outcome run(
@@ -106,6 +109,10 @@ final class Simulation {
         use();
         if (isFine()) {
             heal();
+        }
+        DiskNodes nodes = world.diskNodes();
+        if (isFine() && nodes != null) {
+            rest(nodes);
         }
         if (isFine() && (bucketChaos == null || world.random.chance(SETTLED_BUCKET_RUNS))) {
             settle();
@@ -186,8 +193,8 @@ final class Simulation {
             bucketChaos.start();
             new TakeoverChaos(world, Objects.requireNonNull(world.buckets()), bucketChaos, chaos).start();
         }
-        if (voterChaos != null) {
-            voterChaos.start();
+        if (diskNodeChaos != null) {
+            diskNodeChaos.start();
         }
         long endMs = world.time.nowMs() + world.random.between(5_000, bucketChaos == null ? 30_000 : 15_000);
         while (world.time.nowMs() < endMs && isFine()) {
@@ -204,8 +211,8 @@ final class Simulation {
         if (bucketChaos != null) {
             bucketChaos.end();
         }
-        if (voterChaos != null) {
-            voterChaos.end();
+        if (diskNodeChaos != null) {
+            diskNodeChaos.end();
         }
         producers.forEach(SimProducer::stop);
         runUntil(
@@ -216,6 +223,33 @@ final class Simulation {
         if (isFine()) {
             new Audit(world).nothingIsLost();
         }
+    }
+
+    /** The WALs return to good placements, and then write without faults. */
+    private void rest(DiskNodes nodes) {
+        PlacementAudit audit = new PlacementAudit(world, nodes);
+        runUntil(
+                HEAL_LIMIT_MS,
+                () -> {
+                    nodes.unregisterEmptyRacks();
+                    return audit.isSettled();
+                },
+                audit::whatIsUnsettled);
+        if (!isFine() || !world.random.chance(QUIET_RUNS)) {
+            return;
+        }
+        nodes.beSteady();
+        List<SimProducer> quiet = new ArrayList<>();
+        world.ledger
+                .streams()
+                .forEach(stream -> quiet.add(new SimProducer(world, 1_000 + quiet.size(), stream.streamId)));
+        quiet.forEach(SimProducer::start);
+        world.time.runUntilMs(world.time.nowMs() + QUIET_MS);
+        Runnable checkCopies = audit.countCopies();
+        world.time.runUntilMs(world.time.nowMs() + QUIET_MS);
+        quiet.forEach(SimProducer::stop);
+        runUntil(HEAL_LIMIT_MS, () -> quiet.stream().allMatch(SimProducer::isDone), () -> "producers wait: " + quiet);
+        checkCopies.run();
     }
 
     private String whatIsDown() {

@@ -76,9 +76,9 @@ public final class WalAudit {
         if (buckets != null && !wal.placement().isMain()) {
             return buckets.slot(wal, key);
         }
-        SimVoters voters = world.voters();
-        if (voters != null && wal.isExpress()) {
-            return voters.audit.recoverable(wal, key);
+        DiskNodes nodes = world.diskNodes();
+        if (nodes != null && wal.isExpress()) {
+            return nodes.audit.recoverable(wal, key);
         }
         SimStore.StoredObject object = world.store.getOrLost(key);
         return object == null ? null : object.bytes();
@@ -106,7 +106,7 @@ public final class WalAudit {
                 }
             }
         }
-        SimVoters voters = world.voters();
-        return voters == null ? null : voters.leftOver();
+        DiskNodes nodes = world.diskNodes();
+        return nodes == null ? null : nodes.leftOver();
     }
 }

@@ -51,7 +51,7 @@ public final class World {
     private @Nullable SimQuorum quorum;
     private @Nullable Cluster cluster;
     private @Nullable WalBuckets buckets;
-    private @Nullable SimVoters voters;
+    private @Nullable DiskNodes nodes;
     private int processes;
 
     /**
@@ -119,22 +119,22 @@ public final class World {
         return buckets;
     }
 
-    /** Puts the express WALs on the disks of voters. Call it before a broker starts. */
-    SimVoters addVoters() {
-        SimVoters added = new SimVoters(this);
-        voters = added;
+    /** Puts the express WALs on the disks of nodes. Call it before a broker starts. */
+    DiskNodes addDiskNodes() {
+        DiskNodes added = new DiskNodes(this);
+        nodes = added;
         return added;
     }
 
     /** Null in a run without replicated WALs. */
     @Nullable
-    SimVoters voters() {
-        return voters;
+    DiskNodes diskNodes() {
+        return nodes;
     }
 
     /** Whether some slots are outside {@link #store}. */
     boolean hasWalStores() {
-        return buckets != null || voters != null;
+        return buckets != null || nodes != null;
     }
 
     public SimQuorum quorum() {

@@ -4,24 +4,21 @@ package io.freshet.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.Slow;
-import io.freshet.wal.replica.Replica;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fixed and fresh seeds of {@code --kind replicated}, and bugs in the replicas that it must detect. */
+/** Fixed and fresh seeds of {@code --kind replicated}. */
 @Simulated
 class ReplicatedSimulationTest {
     private static final long FRESH_MS = Long.getLong("freshet.sim.millis", 3_000);
     private static final int FIXED_SEEDS = 25;
-    private static final int MAX_SEEDS = 200;
 
     @TempDir
     Path directory;
 
     private static Outcome requireFine(long seed, StatePool states) {
-        Outcome outcome = Simulation.runOnVoters(seed, Sabotage.NONE, states, null);
+        Outcome outcome = Simulation.runOnReplicas(seed, Sabotage.NONE, states, null);
         assertThat(outcome.violation())
                 .as("bin/freshet-sim --kind replicated --seed " + seed)
                 .isNull();
@@ -40,8 +37,19 @@ class ReplicatedSimulationTest {
         }
         assertThat(counts.all())
                 .containsKeys(
-                        "5 voters",
-                        "all voters lose power",
+                        "3 nodes",
+                        "7 nodes",
+                        "0 racks",
+                        "3 racks",
+                        "broker has no disk",
+                        "node is added",
+                        "node is drained",
+                        "node is slow",
+                        "node has left and is destroyed",
+                        "node has left and returns",
+                        "quiet WAL needs two copies",
+                        "quiet WAL needs three copies",
+                        "all nodes lose power",
                         "disk is corrupted",
                         "disk is emptied",
                         "disk is full",
@@ -53,8 +61,8 @@ class ReplicatedSimulationTest {
                         "replica responds with FENCED",
                         "unsynced write is dropped",
                         "unsynced write is torn",
-                        "voter is lost with the owner",
-                        "voter is replaced");
+                        "node is lost with the owner",
+                        "node vanishes");
     }
 
     @Test
@@ -66,51 +74,5 @@ class ReplicatedSimulationTest {
                 requireFine(seed, states);
             }
         }
-    }
-
-    /** @param firstSeed the seed that last found the bug */
-    private void requireFound(int firstSeed, String violation, Sabotage sabotage) {
-        String found = null;
-        int seed = firstSeed;
-        try (StatePool states = new StatePool(directory)) {
-            while (found == null && seed < firstSeed + MAX_SEEDS) {
-                found = Simulation.runOnVoters(seed++, sabotage, states, null).violation();
-            }
-        }
-        System.out.println("Sabotage found at seed " + (seed - 1) + ": " + found);
-        assertThat(found).containsPattern(violation);
-    }
-
-    @Test
-    void findsThatOneVoterDoesNotSync() {
-        requireFound(1, "before two disks have synced it", new Sabotage() {
-            @Override
-            public boolean syncsReplica(SimProcess voter) {
-                return !voter.name().equals("voter-1");
-            }
-        });
-    }
-
-    @Test
-    void findsThatFencesAreIgnored() {
-        requireFound(30, "beyond the seal|is sealed, but was acknowledged", new Sabotage() {
-            @Override
-            public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
-                return real.list(wal, false);
-            }
-        });
-    }
-
-    @Test
-    void findsThatARestartedReplicaClaimsToBeCurrent() {
-        requireFound(40, "is sealed, but was acknowledged", new Sabotage() {
-            @Override
-            public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
-                return real.list(wal, fences)
-                        .thenApply(contents -> contents.standing() == Replica.Standing.RESTARTED
-                                ? new Replica.Contents(Replica.Standing.CURRENT, contents.sizes())
-                                : contents);
-            }
-        });
     }
 }

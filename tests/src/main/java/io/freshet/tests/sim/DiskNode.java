@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.replica.LocalReplica;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.ReplicaTrimmer;
 import java.util.HashSet;
 import java.util.List;
@@ -14,41 +15,55 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A voter's machine: the real replica and its trimmer on a {@link SimReplicaDisk}, with a lagging copy of the metadata. */
-final class SimVoter {
+/** A node with a disk: the real replica and its trimmer on a {@link SimReplicaDisk}, with a lagging copy of the metadata. */
+final class DiskNode {
     /** Makes unused files expire within a run. */
     private static final int CLOCK_RATE = 20;
 
+    private static final long SESSION_MS = 1_500;
+
     final int id;
+    final Kind kind;
+    final String rack;
     final SimReplicaDisk disk;
 
     private final World world;
     private final SimRandom random;
-    private final String rack;
     private final Set<String> marks = new HashSet<>();
     private SimProcess process;
     private @Nullable LocalReplica replica;
     private List<WalState> wals = List.of();
     private long stalledUntilMs;
+    private long slowUntilMs;
+    private long stoppedAtMs;
+    private boolean isDrained;
+    private boolean isLeaving;
+    private int maxDelayMs = 7;
 
-    SimVoter(World world, ReplicaAudit audit, int id, String rack) {
+    enum Kind {
+        VOTING_BROKER,
+        BROKER,
+        CONTROLLER
+    }
+
+    DiskNode(World world, ReplicaAudit audit, int id, Kind kind, String rack) {
         this.world = world;
         this.random = world.random.fork();
         this.id = id;
+        this.kind = kind;
         this.rack = rack;
-        this.disk = new SimReplicaDisk(world, audit);
-        this.process = world.newProcess("voter-" + id);
+        this.disk = new SimReplicaDisk(world, audit, rack);
+        this.process = world.newProcess("node-" + id);
     }
 
     void start() {
-        process = world.newProcess("voter-" + id);
+        process = world.newProcess("node-" + id);
         process.setClockRate(CLOCK_RATE);
         SimProcess own = process;
-        Executor thread =
-                task -> own.after(Math.max(random.below(8), stalledUntilMs - world.time.nowMs()), "replica", () -> {
-                    task.run();
-                    mark().ifPresent(marks::add);
-                });
+        Executor thread = task -> own.after(delayMs(), "replica", () -> {
+            task.run();
+            mark().ifPresent(marks::add);
+        });
         LocalReplica started = new LocalReplica(new LocalReplica.Parts(
                 disk.mount(own),
                 rack,
@@ -60,6 +75,9 @@ final class SimVoter {
         replica = started;
         wals = List.of();
         started.start();
+        if (isLeaving) {
+            started.leave();
+        }
         ReplicaTrimmer.Quorum quorum = new ReplicaTrimmer.Quorum(
                 brokerId ->
                         wals.stream().filter(wal -> wal.brokerId() == brokerId).toList(),
@@ -67,6 +85,12 @@ final class SimVoter {
                 this::request);
         own.scheduleRepeatedly(random.between(200, ReplicaTrimmer.PERIOD_MS), new ReplicaTrimmer(started, quorum));
         own.scheduleRepeatedly(random.between(200, 3_000), this::catchUp);
+    }
+
+    private long delayMs() {
+        long nowMs = world.time.nowMs();
+        long usualMs = nowMs < slowUntilMs ? random.between(10, 200) : random.below(maxDelayMs + 1);
+        return Math.max(usualMs, stalledUntilMs - nowMs);
     }
 
     private void catchUp() {
@@ -86,6 +110,7 @@ final class SimVoter {
     }
 
     void kill() {
+        stoppedAtMs = replica == null ? stoppedAtMs : world.time.nowMs();
         process.die();
         replica = null;
     }
@@ -94,11 +119,53 @@ final class SimVoter {
         stalledUntilMs = world.time.nowMs() + ms;
     }
 
+    void slowDown(long ms) {
+        slowUntilMs = world.time.nowMs() + ms;
+    }
+
+    /** From now on, the disk responds within a millisecond. */
+    void beSteady() {
+        stalledUntilMs = 0;
+        slowUntilMs = 0;
+        maxDelayMs = 1;
+    }
+
+    void setDrained(boolean drained) {
+        isDrained = drained;
+    }
+
+    /** Lasts through crashes, until {@link #hasLeft}. */
+    void leave() {
+        isLeaving = true;
+        replica().ifPresent(LocalReplica::leave);
+    }
+
+    void hasLeft() {
+        isLeaving = false;
+        kill();
+    }
+
+    boolean isLeaving() {
+        return isLeaving;
+    }
+
+    /** As the metadata shows it. */
+    ReplicaNodes.Node describe() {
+        boolean hasSession = replica != null || world.time.nowMs() < stoppedAtMs + SESSION_MS;
+        if (kind == Kind.CONTROLLER) {
+            return new ReplicaNodes.Node(id, ReplicaNodes.Role.CONTROLLER, null);
+        } else if (hasSession) {
+            return new ReplicaNodes.Node(id, isDrained ? ReplicaNodes.Role.DRAINED : ReplicaNodes.Role.BROKER, rack);
+        }
+        return new ReplicaNodes.Node(
+                id, kind == Kind.BROKER ? ReplicaNodes.Role.ABSENT : ReplicaNodes.Role.CONTROLLER, rack);
+    }
+
     SimProcess process() {
         return process;
     }
 
-    /** Empty while the voter is down. */
+    /** Empty while the node is down. */
     Optional<LocalReplica> replica() {
         return Optional.ofNullable(replica);
     }
