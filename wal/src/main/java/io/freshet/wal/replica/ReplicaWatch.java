@@ -281,7 +281,7 @@ final class ReplicaWatch extends StoreWatch {
     @Override
     public void stop() {
         super.stop();
-        thirdCopy.stop();
+        thirdCopy.cancelTimer();
         if (releaseTimer != null) {
             releaseTimer.cancel();
         }

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class ThirdCopy implements CopyRule {
     private static final long MIN_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Each slot that a retiring replica confirms postpones its release by an upload. */
+    /**
+     * Each slot that a retiring replica confirms postpones its release by an upload. The delay therefore grows during the retirement, until
+     * it exceeds the latency of the other two replicas.
+     */
     private static final long MIN_RETIRING_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long FIRST_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -37,6 +40,7 @@ final class ThirdCopy implements CopyRule {
     private final ArrayDeque<SlotWrite> deferred = new ArrayDeque<>();
     private @Nullable SlotTarget preferred;
     private boolean isRetiring;
+    private long retiringSinceNs;
     private Scheduler.@Nullable Cancellable timer;
 
     private static final class Disk {
@@ -60,7 +64,15 @@ final class ThirdCopy implements CopyRule {
     }
 
     /** @param isRetiring whether the spare is about to be released, so that it stays the spare even if another replica is slow */
+    @SuppressWarnings("ReferenceEquality")
     void onDemand(SlotTarget spare, boolean isRetiring) {
+        if (isRetiring != this.isRetiring || (isRetiring && spare != preferred)) {
+            retiringSinceNs = clock.nanoTime();
+            cancelTimer();
+            if (!deferred.isEmpty()) {
+                arm(MIN_DELAY_NS);
+            }
+        }
         this.preferred = spare;
         this.isRetiring = isRetiring;
     }
@@ -119,7 +131,9 @@ final class ThirdCopy implements CopyRule {
     }
 
     private long delayNs() {
-        return Math.max(isRetiring ? MIN_RETIRING_DELAY_NS : MIN_DELAY_NS, latency.hedgeAfterNs());
+        long minNs =
+                isRetiring ? Math.max(MIN_RETIRING_DELAY_NS, (clock.nanoTime() - retiringSinceNs) / 2) : MIN_DELAY_NS;
+        return Math.max(minNs, latency.hedgeAfterNs());
     }
 
     /** One timer serves all slots, because most of them are durable before it fires. */
@@ -163,9 +177,10 @@ final class ThirdCopy implements CopyRule {
         disks.get(index).restsUntilNs = clock.nanoTime();
     }
 
-    void stop() {
+    void cancelTimer() {
         if (timer != null) {
             timer.cancel();
+            timer = null;
         }
     }
 }

@@ -171,6 +171,39 @@ class ReplicaChangesTest {
     }
 
     @Test
+    void aLeavingNodeIsReplacedBesideASlowReplica() {
+        S3Wal wal = open("abcabc");
+        write(wal);
+        nodes.putDelaysMs.put(4, 600L);
+        nodes.leave(3);
+        runtime.advance(1_100);
+
+        // As under a steady load, the trim lags behind the writes.
+        for (int i = 0; i < 20 && placement().contains("3"); i++) {
+            write(wal);
+            runtime.await(wal.trim(wal.endLsn() - 1));
+        }
+
+        assertThat(placement()).isEqualTo("5 0 4");
+    }
+
+    @Test
+    void theDelayOfTheThirdCopyIsShortAgainAfterAReplacement() {
+        S3Wal wal = open("abcabc");
+        write(wal);
+        nodes.leave(3);
+        runtime.advance(5_000);
+        write(wal);
+        upload(wal);
+        runtime.advance(150);
+        assertThat(placement()).isEqualTo("5 0 4");
+
+        nodes.putDelaysMs.put(5, 1_000L);
+
+        assertThat(write(wal)).isLessThanOrEqualTo(6);
+    }
+
+    @Test
     void aLeavingNodeWithoutASuccessorInItsRackIsWithdrawn() {
         S3Wal wal = open("bbbabc");
         write(wal);
