@@ -80,7 +80,7 @@ groups:
         labels: {severity: warning, check: broker}
         annotations:
           summary: "The replicated or express WAL of {{ $labels.instance }} can use only {{ $value }} of its 3 stores"
-          description: Writes need two stores. The console's Storage screen and the server log show the store and the cause. Restore access to it. The store node://ID is the disk of that voter.
+          description: Writes need two stores. The console's Storage screen and the server log show the store and the cause. Restore access to it. The store node://ID is the disk of that node.
       - alert: FreshetExpressWalStalled
         expr: freshet_wal_express_stalled > 0
         for: 30s

@@ -66,7 +66,7 @@ final class RackChecks {
                                 "Voters " + join(ids) + " share rack " + rack
                                         + ", so its loss would stop the metadata quorum, although the cluster has nodes in racks "
                                         + join(all),
-                                "Replace one voter at a time with a node in another rack. See docs/operations/cluster.md#add-and-remove-voters"));
+                                "Spread the voters over three racks, replacing one at a time. See docs/operations/cluster.md#add-and-remove-voters"));
             }
         });
         return problems;
