@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
-import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStores;
+import io.freshet.objectstore.retry.RetryPolicy;
+import io.freshet.wal.slot.WalNotes;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -79,10 +83,21 @@ final class DiskNodeChaos {
                 if (!wal.isSealed() && isBeyondOneFailure(wal)) {
                     note("operator ends a WAL after two failures", wal.brokerId());
                     nodes.unregisterDestroyed();
-                    world.store.put(ObjectKeys.walTakeoverKey(wal.brokerId(), wal.brokerEpoch()), new byte[1], "");
+                    WalNotes.acceptLoss(
+                            operatorStore(), wal.brokerId(), wal.brokerEpoch(), WalNotes.AcceptedLoss.BY_COMMAND);
                 }
             }
         });
+    }
+
+    private ObjectStore operatorStore() {
+        return ObjectStores.over(
+                new SimDriver(world, world.store, world.process),
+                new RetryPolicy(3, 50, 500),
+                new SimpleMeterRegistry(),
+                world.process,
+                world.process,
+                random.fork());
     }
 
     /** One node is gone for good, and another one has restarted. */
