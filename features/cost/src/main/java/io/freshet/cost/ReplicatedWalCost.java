@@ -20,7 +20,7 @@ final class ReplicatedWalCost {
                 Math.max(0, Costs.MONTH_MS / S3Wal.REPLICATED_UPLOAD_AGE_MS - Costs.MONTH_MS / uploadIntervalMs);
         return new WalOption(
                 NAME,
-                "wal.lane=express without wal.express.uris",
+                "wal.lane=replicated",
                 isCurrent,
                 0,
                 "disk write on two voters",
