@@ -220,7 +220,11 @@ final class ConfigDescriptions {
         Map<String, String> defaults = new HashMap<>();
         for (String name : names) {
             ConfigDef.ConfigKey key = definitionOf(name);
-            if (key != null && key.hasDefault() && key.defaultValue != null) {
+            boolean isOfCluster = name.equals(WalKeys.WAL_LANE) || name.equals(WalKeys.WAL_LANES);
+            if (key != null && isOfCluster && !broker.staticConfigs().containsKey(name)) {
+                Object effective = broker.values().values().get(name);
+                defaults.put(name, ConfigDef.convertToString(effective, key.type));
+            } else if (key != null && key.hasDefault() && key.defaultValue != null) {
                 defaults.put(name, ConfigDef.convertToString(key.defaultValue, key.type));
             }
         }

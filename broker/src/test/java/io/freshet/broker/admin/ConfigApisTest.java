@@ -284,6 +284,15 @@ class ConfigApisTest {
     }
 
     @Test
+    void theDefaultAmongTheSynonymsIsThatOfTheCluster() {
+        broker.cluster.createTopic("events", 1);
+        broker.configs.useClusterDefaults(
+                new AbstractConfig(ControlFixture.DEFINITION, Map.of("wal.lane", "replicated"), false));
+        assertThat(described(TOPIC, "wal.lane").synonyms().stream().map(synonym -> synonym.value()))
+                .containsExactly("replicated");
+    }
+
+    @Test
     void theRecordedDefaultLaneIsDescribedAsADefault() {
         broker.cluster.createTopic("events", 1);
         broker.cluster.replay(List.of(new ConfigRecord()
