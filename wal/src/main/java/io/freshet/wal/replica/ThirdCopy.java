@@ -29,17 +29,21 @@ final class ThirdCopy implements CopyRule {
     private static final long FIRST_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_REST_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int PROMPT_SLOTS_TO_RECOVER = 32;
+    private static final int PATIENT_SLOTS = 50;
 
     private final List<Disk> disks;
     private final Clock clock;
     private final LaneRetries retries;
 
-    /** Of the slower of the two puts that made a slot durable. At most one slot in 20 exceeds its threshold. */
-    private final PutLatency latency = new PutLatency();
+    /** The two puts that made a slot durable. The faster one shows what the spare might achieve. */
+    private final PutLatency fasterPuts = new PutLatency();
+
+    private final PutLatency slowerPuts = new PutLatency();
 
     private final ArrayDeque<SlotWrite> deferred = new ArrayDeque<>();
     private @Nullable SlotTarget preferred;
     private boolean isRetiring;
+    private int patientSlots;
     private long retiringSinceNs;
     private Scheduler.@Nullable Cancellable timer;
 
@@ -133,7 +137,9 @@ final class ThirdCopy implements CopyRule {
     private long delayNs() {
         long minNs =
                 isRetiring ? Math.max(MIN_RETIRING_DELAY_NS, (clock.nanoTime() - retiringSinceNs) / 2) : MIN_DELAY_NS;
-        return Math.max(minNs, latency.hedgeAfterNs());
+        // After the spare has received a slot in vain, the next ones are late only if they are slow for their own
+        // replicas.
+        return Math.max(minNs, (patientSlots > 0 ? slowerPuts : fasterPuts).hedgeAfterNs());
     }
 
     /** One timer serves all slots, because most of them are durable before it fires. */
@@ -157,18 +163,26 @@ final class ThirdCopy implements CopyRule {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public void written(SlotWrite slot, SlotTarget spare) {
-        latency.add(slot.slowestPutNs());
+        long fasterNs = Long.MAX_VALUE;
+        long slowerNs = 0;
+        patientSlots = Math.max(0, patientSlots - 1);
         for (int i = 0; i < disks.size(); i++) {
             Disk disk = disks.get(i);
             if (slot.isStoredIn(i)) {
+                fasterNs = Math.min(fasterNs, slot.putNs(i));
+                slowerNs = Math.max(slowerNs, slot.putNs(i));
                 disk.nextRestNs = ++disk.promptSlots >= PROMPT_SLOTS_TO_RECOVER ? 0 : disk.nextRestNs;
                 disk.promptSlots = Math.min(disk.promptSlots, PROMPT_SLOTS_TO_RECOVER);
-            } else if (disk.target != spare && !disk.target.hasBacklog()) {
+            } else if (disk.target == spare) {
+                patientSlots = slot.defers(spare) || patientSlots > 0 ? patientSlots : PATIENT_SLOTS;
+            } else if (!disk.target.hasBacklog()) {
                 disk.promptSlots = 0;
                 disk.restsUntilNs = clock.nanoTime() + disk.nextRestNs;
                 disk.nextRestNs = Math.min(MAX_REST_NS, Math.max(FIRST_REST_NS, 2 * disk.nextRestNs));
             }
         }
+        fasterPuts.add(fasterNs);
+        slowerPuts.add(slowerNs);
     }
 
     /** Another node has taken a position. */

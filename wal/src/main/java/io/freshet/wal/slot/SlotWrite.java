@@ -141,7 +141,7 @@ public final class SlotWrite {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    boolean defers(SlotTarget target) {
+    public boolean defers(SlotTarget target) {
         return isSpareDeferred && target == spare;
     }
 
@@ -241,13 +241,9 @@ public final class SlotWrite {
         return copies.get(index).isStored();
     }
 
-    /** The longest time that one of the successful puts took. */
-    public long slowestPutNs() {
-        long slowestNs = 0;
-        for (int i = 0; i < copies.size(); i++) {
-            slowestNs = Math.max(slowestNs, copies.get(i).tookNs());
-        }
-        return slowestNs;
+    /** The duration of the successful put to a store. */
+    public long putNs(int index) {
+        return copies.get(index).tookNs();
     }
 
     /** When the first puts began. */

@@ -111,6 +111,30 @@ class ReplicaChangesTest {
     }
 
     @Test
+    void aReplicaThatBecomesSlowGraduallyIsAvoided() {
+        S3Wal wal = open("abcabc");
+        nodes.putDelaysMs.put(4, 2L);
+        long lastHundredMs = 0;
+        for (int i = 0; i < 600; i++) {
+            nodes.putDelaysMs.put(3, i / 20L);
+            lastHundredMs += write(wal) * (i / 500);
+            runtime.advance(2);
+        }
+        assertThat(lastHundredMs).isLessThan(100 * 3);
+    }
+
+    @Test
+    void distantReplicasGetFewThirdCopies() {
+        S3Wal wal = open("abcabc");
+        List.of(3, 4).forEach(id -> nodes.putDelaysMs.put(id, 20L));
+        int puts = 0;
+        for (int i = 0; i < 400; i++) {
+            puts += receiversOfNextSlot(wal).size();
+        }
+        assertThat(puts).isLessThan(2 * 400 + 400 / 20);
+    }
+
+    @Test
     void equallySlowDisksGetNoThirdCopies() {
         S3Wal wal = open("abcabc");
         List.of(3, 4, 5).forEach(id -> nodes.putDelaysMs.put(id, 100L));
