@@ -242,7 +242,7 @@ public final class WalWiring {
     private record SlotWalParts(WalSettings fitted, WalStores stores, WalRegistry registry, long brokerEpoch) {}
 
     private StorageParts.Lane slotLane(String lane, SlotWalParts parts, OpenedParts opened) {
-        ExecutorService executor = Threads.pool("freshet-wal-" + lane, S3_THREADS, S3_QUEUE);
+        ExecutorService executor = Threads.pool("freshet-wal-" + settings.setting(lane), S3_THREADS, S3_QUEUE);
         opened.add(settings.describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
         return new StorageParts.Lane(
                 lane,
