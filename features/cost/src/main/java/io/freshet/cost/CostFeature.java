@@ -14,13 +14,16 @@ import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
 import io.freshet.broker.undo.UndoReport;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.http.WebResponse;
 import io.freshet.metadata.MetadataNode;
+import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
 /** Measures this broker's use of the object store, reports it to other brokers, and serves the {@link CostReport} of the cluster. */
 public final class CostFeature implements Feature {
@@ -35,7 +38,8 @@ public final class CostFeature implements Feature {
     private final Peers peers;
     private final CostPrices prices;
     private final ExpressEstimate express;
-    private final List<WalOption> walOptions;
+    private final Replicas replicas;
+    private final Supplier<List<WalOption>> walOptions;
     private final UsageMeter meter;
     private final ExecutorService thread = Threads.pool("freshet-cost", 1, MAX_QUEUED_REQUESTS);
 
@@ -55,9 +59,14 @@ public final class CostFeature implements Feature {
         long uploadIntervalMs = kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS);
         this.express = ExpressEstimate.of(
                 prices, wal.isReplicated() ? Batching.FAST : expressLane.batching(), uploadIntervalMs);
-        WalOption replicated = ReplicatedWalCost.option(
-                prices, wal.isReplicated() && wal.defaultLane().equals(WalKeys.EXPRESS), uploadIntervalMs);
-        this.walOptions = WalOption.all(prices, wal.defaultLane(), s3Lane, express, replicated);
+        this.replicas = context.storage().walStores().replicas();
+        boolean isReplicatedDefault = wal.isReplicated() && wal.defaultLane().equals(WalKeys.EXPRESS);
+        this.walOptions = () -> WalOption.all(
+                prices,
+                wal.defaultLane(),
+                s3Lane,
+                express,
+                ReplicatedWalCost.option(prices, isReplicatedDefault, replicas.sendsThreeCopies(), uploadIntervalMs));
         this.meter = new UsageMeter(
                 new UsageMeter.Sources(
                         context.config().nodeId(),
@@ -67,7 +76,7 @@ public final class CostFeature implements Feature {
                         context.topics().configs(),
                         s3Lane,
                         expressLane,
-                        this::brokerRacks,
+                        () -> replicasInZone(context.config().nodeId()),
                         context.services().clock()),
                 context.services().scheduler());
     }
@@ -81,11 +90,12 @@ public final class CostFeature implements Feature {
         return cost;
     }
 
-    private long brokerRacks() {
-        return metadata.image().cluster().brokers().values().stream()
-                .flatMap(broker -> broker.rack().stream())
-                .distinct()
-                .count();
+    private int replicasInZone(int brokerId) {
+        return metadata.manifests().wals(brokerId).stream()
+                .filter(wal -> !wal.isSealed() && wal.placement().isReplicated())
+                .map(wal -> ReplicatedWalCost.replicasInZone(brokerId, wal.placement(), replicas.nodes()))
+                .findAny()
+                .orElse(WalPlacement.EXPRESS_STORES);
     }
 
     /** Covers the brokers that respond in time, and lists the others. */
@@ -98,7 +108,7 @@ public final class CostFeature implements Feature {
                                     prices,
                                     List.copyOf(responses.silent().keySet()),
                                     express,
-                                    walOptions,
+                                    walOptions.get(),
                                     UndoReport.of(metadata, topic -> true));
                             return HttpRoutes.json(200, report.showing(call.permissions()::seesTopic));
                         },

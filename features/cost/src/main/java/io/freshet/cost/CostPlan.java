@@ -2,7 +2,6 @@
 package io.freshet.cost;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The monthly cost of a planned cluster, for each setup of Kafka and Freshet.
@@ -15,10 +14,9 @@ public record CostPlan(
      * One way to run the workload.
      *
      * @param localClients the clients that use only brokers of their own zone: none, consumers or all
-     * @param perMonth null if the throughput exceeds the limit of this setup
+     * @param percentOfTieredKafka compares the total with that of Kafka with tiered storage and the same local clients
      */
-    public record Setup(
-            String name, String localClients, @Nullable Bill perMonth) {}
+    public record Setup(String name, String localClients, Bill perMonth, long percentOfTieredKafka) {}
 
     /**
      * Whole dollars, so that the printed amounts add up.

@@ -10,12 +10,10 @@ import io.freshet.objectstore.ListPrices;
 import io.freshet.wal.slot.S3WalConfig.Batching;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Calculates a {@link CostPlan} from list prices. docs/guides/cost.md states the assumptions. */
 public final class CostPlanner {
-    /** The throughput that a disk's price includes. Each voter of the replicated WAL writes all records. */
-    public static final int DISK_MIB_PER_SECOND = 125;
-
     private static final double MONTH_SECONDS = Costs.MONTH_MS / 1000;
     private static final int REPLICAS = 3;
     private static final double BASE_DISK_GB = 20;
@@ -38,34 +36,57 @@ public final class CostPlanner {
         CostPlanner planner = new CostPlanner(load, cloud);
         List<String> sources = new ArrayList<>(
                 List.of(cloud.machineSource, cloud.diskSource, cloud.store().source()));
-        List<Setup> setups = new ArrayList<>(planner.kafka());
-        setups.addAll(planner.replicatedWal());
-        if (cloud == Cloud.AWS) { // ListPrices has no single-zone stores of other clouds
-            setups.add(planner.expressWal());
-            sources.add(ListPrices.S3_EXPRESS.source());
+        List<Setup> setups = new ArrayList<>();
+        for (LocalClients local : LocalClients.values()) {
+            setups.addAll(planner.kafka(local));
+            setups.add(planner.replicatedWal(local));
+            if (local != LocalClients.CONSUMERS) {
+                setups.add(planner.s3Wal(local));
+            } else if (cloud == Cloud.AWS) { // ListPrices has no single-zone stores of other clouds
+                setups.add(planner.expressWal());
+                sources.add(ListPrices.S3_EXPRESS.source());
+            }
         }
-        setups.addAll(planner.s3Wal());
         return new CostPlan(load, cloud, load.brokers(), "USD", List.copyOf(sources), List.copyOf(setups));
     }
 
-    /** The requests of tiered storage depend on its plugin, so they count as free. */
-    private List<Setup> kafka() {
-        double crossings = REMOTE_SHARE + REPLICAS - 1;
-        double diskPerGb = REPLICAS / KAFKA_DISK_USAGE;
-        double localGb = Math.min(retainedGb, load.producedGb(LOCAL_RETENTION_SECONDS));
-        return List.of(
-                new Setup("Kafka", "consumers", bill(diskPerGb * retainedGb, 0, 0, crossings)),
-                new Setup("Kafka, tiered storage", "consumers", bill(diskPerGb * localGb, retainedGb, 0, crossings)));
+    /** The clients that use only brokers of their own zone. */
+    private enum LocalClients {
+        NONE,
+        CONSUMERS,
+        ALL
     }
 
-    private List<Setup> replicatedWal() {
-        boolean fits = load.bytesPerSecond() <= (DISK_MIB_PER_SECOND << 20);
-        double crossings = REMOTE_SHARE + EXPRESS_STORES - 1;
-        PlannedRequests uploads = PlannedRequests.uploads(brokerBytesPerSecond);
-        Bill direct = freshetBill(uploads, 0, crossings + REMOTE_SHARE * load.fanOut());
+    private double clientCrossings(LocalClients local) {
+        return REMOTE_SHARE * ((local == LocalClients.ALL ? 0 : 1) + (local == LocalClients.NONE ? load.fanOut() : 0));
+    }
+
+    private List<Setup> kafka(LocalClients local) {
         return List.of(
-                new Setup("Replicated WAL (default)", "none", fits ? direct : null),
-                new Setup("Replicated WAL", "consumers", fits ? freshetBill(uploads, 0, crossings) : null));
+                setup("Kafka", local, kafkaBill(local, retainedGb, 0)),
+                setup("Kafka, tiered storage", local, tieredKafkaBill(local)));
+    }
+
+    /** The requests of tiered storage depend on its plugin, so they count as free. */
+    private Bill tieredKafkaBill(LocalClients local) {
+        return kafkaBill(local, Math.min(retainedGb, load.producedGb(LOCAL_RETENTION_SECONDS)), retainedGb);
+    }
+
+    private Bill kafkaBill(LocalClients local, double localGb, double storeGb) {
+        return bill(REPLICAS / KAFKA_DISK_USAGE * localGb, storeGb, 0, clientCrossings(local) + REPLICAS - 1);
+    }
+
+    /**
+     * Local producers choose partitions as they do on Kafka, and need no relay. The brokers' own disks hold the replicas, and write at most
+     * three times the 40 MiB/s of a broker, which their price includes.
+     */
+    private Setup replicatedWal(LocalClients local) {
+        boolean hasZoneReaders = local != LocalClients.NONE && load.fanOut() > 0;
+        double crossings = clientCrossings(local) + ReplicatedWalCost.remoteCopies(hasZoneReaders);
+        return setup(
+                local == LocalClients.NONE ? "Replicated WAL (default)" : "Replicated WAL",
+                local,
+                freshetBill(PlannedRequests.uploads(brokerBytesPerSecond), 0, crossings));
     }
 
     private Setup expressWal() {
@@ -76,18 +97,23 @@ public final class CostPlanner {
         double transfer =
                 load.producedGb(MONTH_SECONDS) * (EXPRESS_STORES * stores.writtenGb() + readers * stores.readGb());
         PlannedRequests uploads = PlannedRequests.expressUploads(brokerBytesPerSecond);
-        return new Setup(
-                "Express WAL", "consumers", freshetBill(uploads, price(requests, stores) + transfer, REMOTE_SHARE));
+        Bill bill = freshetBill(uploads, price(requests, stores) + transfer, clientCrossings(LocalClients.CONSUMERS));
+        return setup("Express WAL", LocalClients.CONSUMERS, bill);
     }
 
-    private List<Setup> s3Wal() {
-        PlannedRequests direct =
+    private Setup s3Wal(LocalClients local) {
+        PlannedRequests requests =
                 PlannedRequests.uploads(brokerBytesPerSecond).plus(PlannedRequests.s3Wal(brokerBytesPerSecond));
-        PlannedRequests routed = direct.plus(PlannedRequests.relay(brokerBytesPerSecond))
-                .plus(PlannedRequests.zoneReaders(brokerBytesPerSecond, Batching.DEFAULT, load.fanOut()));
-        return List.of(
-                new Setup("S3 WAL", "none", freshetBill(direct, 0, REMOTE_SHARE * (1 + load.fanOut()))),
-                new Setup("S3 WAL", "all", freshetBill(routed, 0, 0)));
+        if (local == LocalClients.ALL) {
+            requests = requests.plus(PlannedRequests.relay(brokerBytesPerSecond))
+                    .plus(PlannedRequests.zoneReaders(brokerBytesPerSecond, Batching.DEFAULT, load.fanOut()));
+        }
+        return setup("S3 WAL", local, freshetBill(requests, 0, clientCrossings(local)));
+    }
+
+    private Setup setup(String name, LocalClients local, Bill bill) {
+        long percent = Math.round(100.0 * bill.total() / tieredKafkaBill(local).total());
+        return new Setup(name, local.name().toLowerCase(Locale.ROOT), bill, percent);
     }
 
     private Bill freshetBill(PlannedRequests requests, double walStoreCost, double crossings) {

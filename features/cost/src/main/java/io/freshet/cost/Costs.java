@@ -258,7 +258,10 @@ public final class Costs {
                     savings,
                     zoneReport.crossed().perMonth(),
                     "zone.routing=on",
-                    "Object store requests use up part of this amount, and clients of leaders in other zones get higher latency");
+                    (walStores.containsKey(ReplicatedWalCost.NAME)
+                                    ? "Object store requests and the third copy of the replicated WAL can use up all of this amount"
+                                    : "Object store requests use up part of this amount")
+                            + ", and clients of leaders in other zones get higher latency");
         }
         savings.sort(Comparator.comparingDouble(Saving::perMonth).reversed());
         return savings;

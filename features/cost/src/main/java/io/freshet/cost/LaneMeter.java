@@ -6,6 +6,7 @@ import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreAddress;
 import io.freshet.wal.slot.S3WalConfig.Batching;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,14 +14,18 @@ import java.util.function.Predicate;
 /**
  * Reads the meters of the S3 WAL, or of the express or replicated WAL.
  *
- * @param storeCount 0 if the slots are in the cluster's object store, or on the voters' disks
+ * @param storeCount 0 if the slots are in the cluster's object store, or on the nodes' disks
  * @param isOwnStore selects the names of the WAL stores whose requests count for this lane
  */
 record LaneMeter(String lane, Batching batching, int storeCount, boolean isSingleZone, Predicate<String> isOwnStore) {
     /** Totals of one lane. {@code puts} counts every copy of a slot, and {@code slotBytes} only one. */
-    record Counts(StoreRequests requests, long puts, long slotBytes) {
+    record Counts(StoreRequests requests, long puts, long slots, long slotBytes) {
         Counts minus(Counts other) {
-            return new Counts(requests.minus(other.requests), puts - other.puts, slotBytes - other.slotBytes);
+            return new Counts(
+                    requests.minus(other.requests),
+                    puts - other.puts,
+                    slots - other.slots,
+                    slotBytes - other.slotBytes);
         }
     }
 
@@ -37,7 +42,12 @@ record LaneMeter(String lane, Batching batching, int storeCount, boolean isSingl
     }
 
     Counts read(MeterRegistry meters) {
-        return new Counts(StoreRequests.ofWalStores(meters, isOwnStore), count(meters, "puts"), count(meters, "bytes"));
+        DistributionSummary slots = meters.find("freshet.wal." + lane + ".slot").summary();
+        return new Counts(
+                StoreRequests.ofWalStores(meters, isOwnStore),
+                count(meters, "puts"),
+                slots == null ? 0 : slots.count(),
+                count(meters, "bytes"));
     }
 
     private long count(MeterRegistry meters, String name) {

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -45,7 +45,7 @@ public final class UsageMeter implements AutoCloseable {
      * Where the numbers come from.
      *
      * @param configs a topic's configuration by its name
-     * @param brokerRacks the number of different racks in the cluster
+     * @param replicasInZone how many replicas of this broker's replicated WAL are in its zone
      */
     record Sources(
             int brokerId,
@@ -55,7 +55,7 @@ public final class UsageMeter implements AutoCloseable {
             Function<String, LogConfig> configs,
             LaneMeter s3,
             LaneMeter express,
-            LongSupplier brokerRacks,
+            IntSupplier replicasInZone,
             Clock clock) {}
 
     private record Base(
@@ -129,7 +129,7 @@ public final class UsageMeter implements AutoCloseable {
     private WalUsage expressUse(LaneMeter.Counts counts) {
         List<String> topics = topicsOn(sources.express);
         return sources.express.storeCount() == 0
-                ? ReplicatedWalCost.use(counts.slotBytes(), sources.brokerRacks.getAsLong(), topics)
+                ? ReplicatedWalCost.use(counts, sources.replicasInZone.getAsInt(), topics)
                 : sources.express.use(counts, topics);
     }
 

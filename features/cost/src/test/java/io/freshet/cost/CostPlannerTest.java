@@ -23,9 +23,24 @@ class CostPlannerTest {
         List<Setup> setups = CostPlanner.plan(new Workload(75 * MIB, 3, 3 * 86_400), Cloud.AWS)
                 .setups();
 
-        assertThat(setups.get(0).perMonth()).isEqualTo(new Bill(442, 5_700, 0, 0, 10_266));
-        assertThat(setups.get(1).perMonth()).isEqualTo(new Bill(442, 84, 437, 0, 10_266));
-        assertThat(setups.get(2).perMonth()).isEqualTo(new Bill(442, 5, 437, 220, 17_965));
+        assertThat(setups)
+                .contains(
+                        new Setup("Kafka", "consumers", new Bill(442, 5_700, 0, 0, 10_266), 146),
+                        new Setup("Kafka, tiered storage", "none", new Bill(442, 84, 437, 0, 17_965), 100),
+                        new Setup("Kafka, tiered storage", "consumers", new Bill(442, 84, 437, 0, 10_266), 100),
+                        new Setup("Kafka, tiered storage", "all", new Bill(442, 84, 437, 0, 7_699), 100),
+                        new Setup("Replicated WAL (default)", "none", new Bill(442, 5, 437, 220, 14_115), 80),
+                        new Setup("Replicated WAL", "consumers", new Bill(442, 5, 437, 220, 10_266), 101));
+    }
+
+    @Test
+    void withoutConsumersTheReplicatedWalSendsOneCopyAcrossZones() {
+        assertThat(CostPlanner.plan(new Workload(75 * MIB, 0, 86_400), Cloud.AWS)
+                        .setups())
+                .filteredOn(setup -> setup.name().startsWith("Replicated")
+                        && setup.localClients().equals("all"))
+                .map(setup -> setup.perMonth().betweenZones())
+                .containsExactly(3_850L);
     }
 
     @Test

@@ -4,16 +4,24 @@ package io.freshet.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalStore;
 import io.freshet.cost.BrokerUsage.TopicUsage;
 import io.freshet.cost.CostReport.Saving;
 import io.freshet.cost.CostReport.WalStoreCost;
+import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.slot.S3WalConfig.Batching;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpressCostsTest {
     static final StorePrices EXPRESS = new StorePrices(0.00113, 0.00003, 0.0032, 0.0006, 0);
@@ -125,21 +133,53 @@ class ExpressCostsTest {
                 .isCloseTo(HOURS * 0.00113, CENT);
     }
 
-    @Test
-    void theReplicatedWalCostsTwoCopiesAcrossZonesBesideWhatRelaysSend() {
+    private WalUsage replicated(int putsOfTenSlots, int replicasInZone) {
+        IntStream.range(0, 10)
+                .forEach(slot -> meters.summary("freshet.wal.express.slot").record(1));
+        meters.counter("freshet.wal.express.puts").increment(putsOfTenSlots);
+        meters.counter("freshet.wal.express.bytes").increment((double) GB);
+        return ReplicatedWalCost.use(express.read(meters), replicasInZone, List.of("on-lane"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 1, 1", "21, 1, 1.1", "30, 1, 2", "20, 0, 2", "30, 2, 1", "31, 3, 0"})
+    void theReplicatedWalCostsTheCopiesThatItSentToOtherZones(int putsOfTenSlots, int replicasInZone, double copies) {
         meters.counter("freshet.zone.bytes", "kind", "relay", "from", "a", "to", "b")
                 .increment((double) GB);
 
-        CostReport report = report(ReplicatedWalCost.use(GB, 3, List.of("on-lane")), ZoneUsage.of(meters, List.of()));
+        CostReport report = report(replicated(putsOfTenSlots, replicasInZone), ZoneUsage.of(meters, List.of()));
 
-        assertThat(report.topics().get(0).betweenZones()).isCloseTo(HOURS * 0.04, CENT);
-        assertThat(report.total()).isCloseTo(HOURS * (0.04 + 0.02), CENT);
+        assertThat(report.topics().get(0).betweenZones()).isCloseTo(HOURS * 0.02 * copies, CENT);
+        assertThat(report.total()).isCloseTo(HOURS * 0.02 * (copies + 1), CENT);
     }
 
-    @Test
-    void theReplicatedWalIsFreeInOneZone() {
-        assertThat(report(ReplicatedWalCost.use(GB, 1, List.of("on-lane")), null)
-                        .total())
-                .isZero();
+    /** Each letter is a rack. The first writer owns the WAL, and ? is a dedicated controller. */
+    @ParameterizedTest
+    @CsvSource({
+        "abc, abc, 1",
+        "dabc, abc, 0",
+        "ab, aab, 2",
+        "a, aaa, 3",
+        "a, abc, 1",
+        "abc, ???, 1",
+        "aa, ???, 3",
+        "ab, ab?, 1"
+    })
+    void theReplicasInTheOwnersZoneFollowFromTheRacks(String writers, String replicas, int expected) {
+        List<ReplicaNodes.Node> nodes = IntStream.range(0, 3)
+                .mapToObj(id -> new ReplicaNodes.Node(
+                        id,
+                        ReplicaNodes.Role.BROKER,
+                        replicas.charAt(id) == '?' ? null : replicas.substring(id, id + 1)))
+                .toList();
+        Map<Integer, String> racks = IntStream.range(0, writers.length())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> writers.substring(id, id + 1)));
+        WalPlacement placement = new WalPlacement(
+                1,
+                nodes.stream().map(node -> WalStore.replica(node.id(), "mark")).toList());
+
+        assertThat(ReplicatedWalCost.replicasInZone(0, placement, new ReplicaNodes(nodes, racks)))
+                .isEqualTo(expected);
     }
 }

@@ -22,7 +22,7 @@ class WalOptionTest {
                 lane,
                 s3,
                 ExpressEstimate.of(PRICES, Batching.FAST, 60_000),
-                ReplicatedWalCost.option(PRICES, isReplicated, 60_000));
+                ReplicatedWalCost.option(PRICES, isReplicated, false, 60_000));
     }
 
     @Test
@@ -53,7 +53,8 @@ class WalOptionTest {
         assertThat(options(Batching.DEFAULT, "express", true))
                 .filteredOn(WalOption::isCurrent)
                 .map(WalOption::perGb)
-                .containsExactly(0.04);
+                .containsExactly(0.02);
+        assertThat(ReplicatedWalCost.option(PRICES, true, true, 60_000).perGb()).isEqualTo(0.04);
         assertThat(options(Batching.DEFAULT, "express", false))
                 .filteredOn(WalOption::isCurrent)
                 .map(WalOption::lane)

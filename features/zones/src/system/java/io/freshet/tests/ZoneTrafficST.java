@@ -8,6 +8,7 @@ import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.nemesis.Enclosed;
 import io.freshet.tests.nemesis.Namespaces;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The kernel counts the bytes between three zones while Java, librdkafka and kafkajs clients write and read in each. {@link ZoneTraffic} runs
+ * The kernel counts the bytes between three zones while clients write and read in each. {@link ZoneTraffic} and {@link ZoneCopies} run
  * the phases in a process that is enclosed in namespaces. {@code -Dfreshet.zones.seconds} (10) is the length of a phase.
  */
 @LongRun
@@ -31,6 +32,30 @@ class ZoneTrafficST {
     void recordsStayInTheirZonesAndTheMetricAgreesWithTheKernel() throws Exception {
         ForeignClients.assumeInstalled("python3-confluent-kafka", PYTHON, "-c", "import confluent_kafka");
         ForeignClients.kafkajs("zones.js");
+        run(ZoneTraffic.class);
+    }
+
+    @Test
+    void theReplicatedWalSendsOneCopyAcrossZonesOrTwoForZoneReaders() throws Exception {
+        run(ZoneCopies.class, ZoneCopies.Setup.DEFAULT.name());
+    }
+
+    @Test
+    void withThreeCopiesTwoCrossZones() throws Exception {
+        run(ZoneCopies.class, ZoneCopies.Setup.THREE_COPIES.name());
+    }
+
+    @Test
+    void kafkaSendsTwoCopiesAcrossZones() throws Exception {
+        run(ZoneCopies.class, ZoneCopies.Setup.KAFKA.name());
+    }
+
+    private void run(Class<?> main, String... more) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(
+                FreshetProcess.distribution().toString(),
+                directory.toString(),
+                System.getProperty("freshet.zones.seconds", "10")));
+        arguments.addAll(List.of(more));
         Namespaces.Permission permission = Namespaces.query();
         if (permission instanceof Namespaces.Permission.Rejected rejected) {
             Assumptions.abort(rejected.reason());
@@ -38,11 +63,7 @@ class ZoneTrafficST {
         Process process = Enclosed.start(
                         ((Namespaces.Permission.Granted) permission).namespaces(),
                         List.of("-Xmx768m", "-XX:TieredStopAtLevel=1"),
-                        ZoneTraffic.class.getName(),
-                        List.of(
-                                FreshetProcess.distribution().toString(),
-                                directory.toString(),
-                                System.getProperty("freshet.zones.seconds", "10")))
+                        main.getName(), arguments)
                 .redirectErrorStream(true)
                 .start();
         try {

@@ -108,6 +108,8 @@ final class CostText {
         lines.add(
                 "Produce latency and its price for each broker with a steady load, in three zones and without disks:");
         table.takeLines().forEach(line -> lines.add("  " + line));
+        lines.add(
+                "  The replicated WAL sends one copy across zones, or two with zone readers or wal.replicated.copies=3.");
         lines.add("  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.");
         lines.add("  If they are the only writers, a fast store can exceed it.");
         lines.add("  For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.");

@@ -8,7 +8,6 @@ import io.freshet.command.output.TextTable;
 import io.freshet.cost.CostPlan;
 import io.freshet.cost.CostPlan.Bill;
 import io.freshet.cost.CostPlan.Setup;
-import io.freshet.cost.CostPlanner;
 import io.freshet.cost.Workload;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -19,12 +18,14 @@ import java.util.Locale;
 /** Formats a {@link CostPlan} as text. */
 final class PlanText {
     private static final String NOTES = """
-            Local clients use brokers of their own zone: by fetching from followers in Kafka, and with zone.routing=strict in Freshet.
+            The ratio compares a total with that of Kafka with tiered storage and the same local clients, which use brokers of their own zone.
+            Local consumers fetch from followers in Kafka, and use zone.routing=strict in Freshet.
+            Local producers use partitioner.rack.aware, which requires records without keys. On the S3 WAL, they use zone routing, with any keys.
             A write takes milliseconds in Kafka and on the replicated WAL, tens on the express WAL, and hundreds on the S3 WAL.
-            The replicated WAL sends two copies across zones, like Kafka, and one disk limits the cluster to %s MiB/s.
-            Kafka has three replicas on disks that are 80%% full. With tiered storage, they hold one hour.
+            Kafka sends two copies across zones. The replicated WAL sends one, or two with local consumers or wal.replicated.copies=3.
+            Kafka has three replicas on disks that are 80% full. With tiered storage, they hold one hour.
             Transactions, other clients that wait, and bucket versioning add to Freshet's cost; see docs/guides/cost.md.
-            """.formatted(CostPlanner.DISK_MIB_PER_SECOND);
+            """;
 
     private PlanText() {}
 
@@ -59,22 +60,20 @@ final class PlanText {
                 right("storage"),
                 right("requests"),
                 right("zones"),
-                right("total"));
+                right("total"),
+                right("ratio"));
         for (Setup setup : setups) {
             Bill bill = setup.perMonth();
-            if (bill == null) {
-                table.row(setup.name(), setup.localClients(), "-", "-", "-", "-", "-", "over the limit");
-            } else {
-                table.row(
-                        setup.name(),
-                        setup.localClients(),
-                        money(bill.machines()),
-                        money(bill.disks()),
-                        money(bill.storage()),
-                        money(bill.requests()),
-                        money(bill.betweenZones()),
-                        money(bill.total()));
-            }
+            table.row(
+                    setup.name(),
+                    setup.localClients(),
+                    money(bill.machines()),
+                    money(bill.disks()),
+                    money(bill.storage()),
+                    money(bill.requests()),
+                    money(bill.betweenZones()),
+                    money(bill.total()),
+                    setup.percentOfTieredKafka() + "%");
         }
         return table;
     }

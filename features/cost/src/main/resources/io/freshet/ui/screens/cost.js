@@ -41,7 +41,7 @@ const KINDS = {
   produce: "Producer to broker",
   fetch: "Broker to consumer",
   relay: "Relay to leader",
-  tail: "Leader to zone reader",
+  tail: "Leader or WAL replica to zone reader",
 };
 
 /** What crossed zones, what zone routing saved, and which clients it cannot serve. */
@@ -114,6 +114,7 @@ function WalStores({ stores, amount }) {
 function WalOptions({ options, amount, currency }) {
   return html`<h2>Produce latency and its price</h2>
     <p class="quiet">For each broker with a steady load, calculated from prices and settings. The prices assume three zones, and do not include disks.
+      The replicated WAL sends one copy across zones, or two with zone readers or wal.replicated.copies=3.
       Clients that wait for commits or records beside other traffic raise the minimum up to the ceiling.
       If they are the only writers, a fast store can exceed it. For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.</p>
     <${Rows} label="Produce latency and its price" rows=${options} columns=${[

@@ -96,6 +96,7 @@ class CostTextTest {
                         "Produce latency and its price for each broker with a steady load, in three zones and without disks:",
                         "  WAL  setting                               average latency  floor a month   ceiling  per GiB",
                         "  s3   wal.s3.batch.age.max.ms=50 (current)  25 ms + PUT             262.80  1,314.00   0.0000",
+                        "  The replicated WAL sends one copy across zones, or two with zone readers or wal.replicated.copies=3.",
                         "  Clients that wait for commits or records beside other traffic raise the floor up to the ceiling.",
                         "  If they are the only writers, a fast store can exceed it.",
                         "  For a strict budget, set wal.s3.puts.per.second or wal.express.puts.per.second.",

@@ -10,11 +10,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,20 +58,28 @@ class PlanCommandTest {
     @Test
     void theGuidesCasesShowTheCommandsTotals() throws IOException {
         for (MatchResult row : find(GUIDE, "\\| `(--throughput[^`]+)` (.*)")) {
-            List<Long> totals = json(row.group(1)).findValues("total").stream()
-                    .map(JsonNode::asLong)
-                    .toList();
-            long cheapest = Collections.min(totals.subList(2, totals.size()));
+            JsonNode plan = json(row.group(1));
             assertThat(row.group(2))
                     .as(row.group(1))
                     .isEqualTo(String.format(
                             Locale.ROOT,
                             "| %,d | %,d | %,d | %,d |",
-                            totals.get(0),
-                            totals.get(1),
-                            totals.get(2),
-                            cheapest));
+                            cheapest(plan, "Kafka, tiered storage none"),
+                            cheapest(plan, ".*default.*"),
+                            cheapest(plan, "Kafka.*"),
+                            cheapest(plan, ".* WAL .*")));
         }
+    }
+
+    /** @param regex matches the name and the local clients of setups */
+    private static long cheapest(JsonNode plan, String regex) {
+        return StreamSupport.stream(plan.get("setups").spliterator(), false)
+                .filter(setup -> (setup.get("name").asText() + " "
+                                + setup.get("localClients").asText())
+                        .matches(regex))
+                .mapToLong(setup -> setup.at("/perMonth/total").asLong())
+                .min()
+                .orElseThrow();
     }
 
     @ParameterizedTest
@@ -131,11 +139,10 @@ class PlanCommandTest {
     }
 
     @Test
-    void theReplicatedWalHasNoPriceBeyondOneDisk() {
-        assertThat(run("--throughput 125MiB/s", 0)).doesNotContain("over the limit");
-        assertThat(run("--throughput 126MiB/s", 0).lines().filter(line -> line.endsWith("over the limit")))
-                .hasSize(2)
-                .allMatch(line -> line.startsWith("Replicated WAL"));
+    void theReplicatedWalScalesBeyondOneDisk() throws IOException {
+        JsonNode plan = json("--throughput 1GB/s");
+
+        assertThat(cheapest(plan, ".*default.*")).isPositive().isLessThan(cheapest(plan, "Kafka.* none"));
     }
 
     @Test
