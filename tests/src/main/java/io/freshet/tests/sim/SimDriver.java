@@ -34,6 +34,8 @@ public final class SimDriver implements StoreDriver {
     /** Keys of which the last read gave bytes that the store does not hold. */
     private final Set<String> spoiled = new HashSet<>();
 
+    private final Map<String, Integer> damagedReads = new HashMap<>();
+
     /** @param store what the process is given for the store; {@link World#store}, unless its operator is mistaken */
     public SimDriver(World world, SimStore store, SimProcess process) {
         this.world = world;
@@ -194,7 +196,9 @@ public final class SimDriver implements StoreDriver {
                         new FreshetException(ErrorKind.UNAVAILABLE, "The answer broke off: " + what));
             }
             spoiled.remove(key);
-            if (random.chance(swarm.now(swarm.readIsCorrupt))) {
+            if (!random.chance(swarm.now(swarm.readIsCorrupt))) {
+                damagedReads.remove(key);
+            } else if (mayDamage(key)) {
                 world.counts.add("read is corrupt");
                 world.time.trace(process, () -> "is given damaged bytes by the " + what);
                 spoiled.add(key);
@@ -203,6 +207,11 @@ public final class SimDriver implements StoreDriver {
             target.duplicate().put(bytes);
             return CompletableFuture.completedFuture(null);
         });
+    }
+
+    /** After three damaged reads in a row, a broker treats a state block as lost, which the ledger does not allow. */
+    private boolean mayDamage(String key) {
+        return !key.startsWith("data/") || damagedReads.merge(key, 1, Integer::sum) % 3 != 0;
     }
 
     private byte[] bytes(String key, long position, int length) {
