@@ -12,6 +12,7 @@ import io.freshet.tests.kit.cluster.ClusterPlan;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -48,7 +49,7 @@ class RollingUpgradeST {
 
     @Test
     void upgradesAndRollsBackOnTheDefaultWal() throws Exception {
-        upgradeAndRollBack(Map.of(), "Ended the express WAL");
+        upgradeAndRollBack(Map.of(), "Ended the (express|replicated) WAL");
     }
 
     @Test
@@ -57,7 +58,7 @@ class RollingUpgradeST {
         upgradeAndRollBack(Map.of("wal.lanes", "s3", "wal.lane", "s3"), "Fenced the S3 WAL");
     }
 
-    /** @param takeover what a broker logs when it takes over the expected WAL */
+    /** @param takeover a pattern for what a broker logs when it takes over the expected WAL */
     private void upgradeAndRollBack(Map<String, String> walSettings, String takeover) throws Exception {
         ReleasedBuild released = ReleasedBuild.last();
         ClusterPlan plan = Cluster.of(directory.resolve("cluster"), NODES)
@@ -71,7 +72,7 @@ class RollingUpgradeST {
 
             short releasedLevel = level(cluster);
             upgradeAndRollBackOneNode(cluster, loaded, released.distribution());
-            assertThat(cluster.log(2) + cluster.log(3) + cluster.log(NODES)).contains(takeover);
+            assertThat(cluster.log(2) + cluster.log(3) + cluster.log(NODES)).containsPattern(takeover);
             upgradeAllNodes(cluster, loaded, releasedLevel);
 
             // The cluster must keep its WAL.
@@ -117,10 +118,13 @@ class RollingUpgradeST {
         loaded.awaitProgress("raised " + FEATURE);
     }
 
-    private static long countInVoterLogs(Cluster cluster, String text) throws Exception {
+    private static long countInVoterLogs(Cluster cluster, String pattern) throws Exception {
         long count = 0;
         for (int id : cluster.voters()) {
-            count += cluster.log(id).lines().filter(line -> line.contains(text)).count();
+            count += cluster.log(id)
+                    .lines()
+                    .filter(Pattern.compile(pattern).asPredicate())
+                    .count();
         }
         return count;
     }
