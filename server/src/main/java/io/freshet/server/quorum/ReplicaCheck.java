@@ -15,13 +15,18 @@ import io.freshet.wal.slot.SlotFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /** Verifies the copies of a replicated WAL for {@code fsck} and {@code repair}, which cannot reach its replicas. Blocks; thread-safe. */
 public record ReplicaCheck(Replicas replicas, SlotFormat format) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int READ_AHEAD_SLOTS = 32;
 
     public StorageResponses.Copies run(WalState wal) {
         return new StorageResponses.Copies(wal.placement().stores().stream()
@@ -43,9 +48,19 @@ public record ReplicaCheck(Replicas replicas, SlotFormat format) {
             Replica.Contents contents = Waiting.on("the listing", TIMEOUT, slots.list());
             response = Response.of(contents.standing());
             problem = response == Response.LOST ? "its disk was emptied or is damaged" : "";
-            for (long slot : new TreeSet<>(contents.sizes().keySet()).tailSet(wal.startSlot())) {
+            Iterator<Long> unread = new TreeSet<>(contents.sizes().keySet())
+                    .tailSet(wal.startSlot())
+                    .iterator();
+            TreeMap<Long, CompletableFuture<ByteBuffer>> reads = new TreeMap<>();
+            while (unread.hasNext() || !reads.isEmpty()) {
+                while (unread.hasNext() && reads.size() < READ_AHEAD_SLOTS) {
+                    long next = unread.next();
+                    reads.put(next, slots.read(next));
+                }
+                Map.Entry<Long, CompletableFuture<ByteBuffer>> read = reads.pollFirstEntry();
+                long slot = read.getKey();
                 Optional<SlotFormat.SlotContent> content =
-                        read(slots, new SlotFormat.SlotKey(wal.brokerId(), wal.brokerEpoch(), slot));
+                        verify(read.getValue(), new SlotFormat.SlotKey(wal.brokerId(), wal.brokerEpoch(), slot));
                 if (content.isPresent()) {
                     valid.add(slot);
                     acknowledgedEnd = content.get().acknowledgedSlots();
@@ -59,9 +74,9 @@ public record ReplicaCheck(Replicas replicas, SlotFormat format) {
     }
 
     /** Empty if the copy is damaged, or was trimmed meanwhile. */
-    private Optional<SlotFormat.SlotContent> read(ReplicaSlots slots, SlotFormat.SlotKey key) {
+    private Optional<SlotFormat.SlotContent> verify(CompletableFuture<ByteBuffer> read, SlotFormat.SlotKey key) {
         try {
-            ByteBuffer bytes = Waiting.on("a read", TIMEOUT, slots.read(key.slot()));
+            ByteBuffer bytes = Waiting.on("a read", TIMEOUT, read);
             return Optional.of(format.read(key, bytes, key.slot(), (lsn, stream, epoch, base, end, payload) -> {}));
         } catch (FreshetException e) {
             if (e.kind() != ErrorKind.CORRUPT && e.kind() != ErrorKind.MISSING) {
