@@ -50,7 +50,9 @@ public final class CopiesClient {
                 .toList();
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", arguments[0]), new ByteArraySerializer(), new ByteArraySerializer());
+                        Map.<String, Object>of("bootstrap.servers", arguments[0]),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer());
                 var consumer = new KafkaConsumer<>(
                         Map.<String, Object>of("bootstrap.servers", arguments[0], "client.rack", rack),
                         new ByteArrayDeserializer(),

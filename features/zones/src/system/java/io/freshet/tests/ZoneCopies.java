@@ -66,7 +66,10 @@ public final class ZoneCopies {
         int code = 0;
         try {
             ZoneCopies run = new ZoneCopies(
-                    ZoneNetwork.create(), Path.of(arguments[1]), Integer.parseInt(arguments[2]), Setup.valueOf(arguments[3]));
+                    ZoneNetwork.create(),
+                    Path.of(arguments[1]),
+                    Integer.parseInt(arguments[2]),
+                    Setup.valueOf(arguments[3]));
             if (run.setup == Setup.KAFKA) {
                 run.measureKafka(Path.of(arguments[0]));
             } else {
@@ -104,7 +107,8 @@ public final class ZoneCopies {
     }
 
     private void measureFreshet(Path distribution) throws Exception {
-        Map<String, String> settings = new HashMap<>(Map.of("balance.enabled", "false", "broker.session.timeout.ms", "30000"));
+        Map<String, String> settings =
+                new HashMap<>(Map.of("balance.enabled", "false", "broker.session.timeout.ms", "30000"));
         if (setup == Setup.THREE_COPIES) {
             settings.put("wal.replicated.copies", "3");
         }
@@ -123,15 +127,21 @@ public final class ZoneCopies {
         AdminFaults.setRouting(cluster, "strict");
         Crossings local = measure(bootstrap, Clients.ALL_LOCAL, 2, reported);
         for (Crossings each : List.of(alone, local)) {
-            softly.assertThat(each.reported).as("the cost report").isCloseTo(each.kernel, Percentage.withPercentage(15));
+            softly.assertThat(each.reported)
+                    .as("the cost report")
+                    .isCloseTo(each.kernel, Percentage.withPercentage(15));
         }
         softly.assertThat(Incidents.takeExcept()).isEmpty();
     }
 
     /** The copies of the WAL in the cost report, and the other record bytes that are known to have crossed. */
     private static long reportedBytes(Cluster cluster) throws IOException {
-        try (InputStream body = URI.create("http://" + cluster.http(1) + "/api/cost").toURL().openStream()) {
-            return new ObjectMapper().readTree(body).at("/walStores/0/requests/writtenBytes").asLong()
+        try (InputStream body =
+                URI.create("http://" + cluster.http(1) + "/api/cost").toURL().openStream()) {
+            return new ObjectMapper()
+                            .readTree(body)
+                            .at("/walStores/0/requests/writtenBytes")
+                            .asLong()
                     + ZoneCounters.of(cluster).crossed();
         }
     }
@@ -153,7 +163,8 @@ public final class ZoneCopies {
     /** Bytes between zones for each byte of the produced values. */
     private record Crossings(double kernel, double reported) {}
 
-    private Crossings measure(String bootstrap, Clients clients, double expected, Callable<Long> reportedBytes) throws Exception {
+    private Crossings measure(String bootstrap, Clients clients, double expected, Callable<Long> reportedBytes)
+            throws Exception {
         List<Process> processes = new ArrayList<>();
         try {
             for (int zone = 1; zone <= ZoneNetwork.ZONES; zone++) {
@@ -166,7 +177,8 @@ public final class ZoneCopies {
                         Integer.toString(zone),
                         clients.name());
                 processes.add(new ProcessBuilder(command)
-                        .redirectError(directory.resolve(clients + "-" + zone + ".log").toFile())
+                        .redirectError(
+                                directory.resolve(clients + "-" + zone + ".log").toFile())
                         .start());
             }
             exchange(processes, 5); // consumers follow redirects, and the WALs learn their latency

@@ -33,7 +33,8 @@ final class ZoneKafka {
                                     "process.roles=broker,controller",
                                     "node.id=" + zone,
                                     "broker.rack=" + ZoneCopies.rack(zone),
-                                    "listeners=PLAINTEXT://" + bootstrap(zone) + ",CONTROLLER://" + ZoneNetwork.address(zone) + ":9093",
+                                    "listeners=PLAINTEXT://" + bootstrap(zone) + ",CONTROLLER://"
+                                            + ZoneNetwork.address(zone) + ":9093",
                                     "controller.listener.names=CONTROLLER",
                                     "controller.quorum.voters=" + voters,
                                     "log.dirs=" + node.resolve("data"),
@@ -43,7 +44,15 @@ final class ZoneKafka {
                                     "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector"))
                     .toString();
             List<String> format = ZoneCopies.java(
-                    network, zone, jars + "/*", "kafka.tools.StorageTool", "format", "-t", "ZoneCopiesZoneCopiesAA", "-c", file);
+                    network,
+                    zone,
+                    jars + "/*",
+                    "kafka.tools.StorageTool",
+                    "format",
+                    "-t",
+                    "ZoneCopiesZoneCopiesAA",
+                    "-c",
+                    file);
             Command.exec(180, Map.of(), format).requireSuccess();
             List<String> server = ZoneCopies.java(network, zone, jars + "/*", "kafka.Kafka", file);
             new ServerProcess(bootstrap(zone), node.resolve("kafka.log"), Map.of(), server).launch();

@@ -63,7 +63,8 @@ class ZoneTrafficST {
         Process process = Enclosed.start(
                         ((Namespaces.Permission.Granted) permission).namespaces(),
                         List.of("-Xmx768m", "-XX:TieredStopAtLevel=1"),
-                        main.getName(), arguments)
+                        main.getName(),
+                        arguments)
                 .redirectErrorStream(true)
                 .start();
         try {
