@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.common.runtime.Threads;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,11 +23,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Faults that an administrator causes through the Admin API. */
 public final class AdminFaults {
     private static final int MOVE_TIMEOUT_MS = 5_000;
+    private static final int UNREGISTER_ATTEMPTS = 60;
     private static final int CONFIG_TIMEOUT_MS = 120_000;
 
     private AdminFaults() {}
@@ -77,13 +81,22 @@ public final class AdminFaults {
         alter(cluster, Integer.toString(id), "broker.drained", Boolean.toString(isDrained), AlterConfigOp.OpType.SET);
     }
 
+    /** Retries until the session of the stopped broker has expired. */
     static void unregister(Cluster cluster, int id) throws IOException, InterruptedException {
         try (Admin admin = admin(cluster, CONFIG_TIMEOUT_MS)) {
-            admin.unregisterBroker(id).all().get();
-        } catch (ExecutionException e) {
-            // An attempt whose response timed out may have succeeded.
-            if (!(e.getCause() instanceof BrokerIdNotRegisteredException)) {
-                throw new IOException("Failed to unregister broker " + id + ": " + e.getCause(), e);
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    admin.unregisterBroker(id).all().get();
+                    return;
+                } catch (ExecutionException e) {
+                    if (e.getCause() instanceof BrokerIdNotRegisteredException) {
+                        return; // an attempt whose response timed out has succeeded
+                    }
+                    if (!(e.getCause() instanceof InvalidRequestException) || attempt == UNREGISTER_ATTEMPTS) {
+                        throw new IOException("Failed to unregister broker " + id + ": " + e.getCause(), e);
+                    }
+                }
+                Threads.pause(Duration.ofMillis(500));
             }
         }
     }
