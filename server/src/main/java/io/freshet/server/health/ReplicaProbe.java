@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Checks whether enough nodes would accept the slots of a new replicated WAL. It asks the nodes, because the broker's current WAL cannot
  * admit a replica again once the broker is fenced. Thread-safe; never blocks.
  */
-public record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
+record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaProbe.class);
     /** Each node costs a connection and a thread, so the others are queried only if these do not suffice. */
     private static final int FIRST_NODES = 5;
@@ -36,7 +36,7 @@ public record ReplicaProbe(Replicas replicas, Scheduler scheduler) {
     }
 
     /** Whether {@code needed} of the nodes respond in time and are not leaving. Never fails. */
-    public CompletableFuture<Boolean> areStaying(int needed, List<ReplicaNodes.Node> nodes) {
+    CompletableFuture<Boolean> areStaying(int needed, List<ReplicaNodes.Node> nodes) {
         return find(needed, nodes, status -> !status.isLeaving(), new ConcurrentSkipListMap<>());
     }
 

@@ -27,7 +27,7 @@ public final class ControlledShutdown {
             "If the object store or the metadata quorum is down, the partitions will be offline, and this broker cannot restart, until it is available again. Do not stop other brokers meanwhile";
 
     /** A lease expires during a controller election, which a node drain causes together with this shutdown. */
-    static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
+    public static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
 
     private final ServerConfig config;
     private final MetadataNode metadata;

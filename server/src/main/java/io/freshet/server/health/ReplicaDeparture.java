@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.server.lifecycle;
+package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.FreshetException;
@@ -8,7 +8,8 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.QuorumNode;
-import io.freshet.server.health.ReplicaProbe;
+import io.freshet.server.lifecycle.ControlledShutdown;
+import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.ReplicaMembers;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.ReplicaNodes;
