@@ -6,6 +6,7 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.protocol.KafkaServerConfig;
+import io.freshet.server.health.ReplicaDeparture;
 import io.freshet.server.health.ReplicaMeters;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.wal.replica.LocalReplica;
@@ -40,6 +41,7 @@ record ReplicaWiring(LocalReplica replica, ExecutorService thread) {
             if (rejoins.getAsBoolean()) {
                 RETAINED.put(directory, wiring);
             } else {
+                ReplicaDeparture.warnIfSkipped(replica, directory);
                 replica.close();
                 Threads.stop(wiring.thread, Duration.ofSeconds(5));
             }

@@ -59,7 +59,9 @@ class BrokerReplicasST {
             FaultErrors.end();
 
             cluster.stop(6);
-            assertThat(cluster.log(6)).contains("The WALs released the replica of this node");
+            assertThat(cluster.log(6))
+                    .contains("The WALs released the replica of this node")
+                    .doesNotContain("Keep this disk");
             Utils.delete(cluster.dataDirectory(6).toFile());
             awaitHolders(cluster, List.of(1, 2, 3, 4, 5));
             awaitProgress(workload);
@@ -88,6 +90,20 @@ class BrokerReplicasST {
             FaultErrors.end();
 
             assertThat(cluster.log(4)).contains("re-register").containsOnlyOnce("Opened the WAL replica");
+        }
+    }
+
+    @Test
+    @LongRun
+    void aNodeThatDoesNotWaitForTheWalsWarnsAboutItsDisk() throws Exception {
+        try (Cluster cluster = Cluster.of(directory.resolve("cluster"), 3)
+                .settings(Map.of("controlled.shutdown.timeout.ms", "0"))
+                .start()) {
+            awaitHolders(cluster, cluster.ids());
+
+            cluster.stop(3);
+
+            assertThat(cluster.log(3)).contains("Keep this disk").doesNotContain("The WALs released the replica");
         }
     }
 

@@ -106,7 +106,7 @@ final class EndWalCommand implements Callable<Integer> {
             return;
         }
         print.text(
-                "%s: the WAL now ends at this slot, and %d later slots are discarded. Brokers resume recovery automatically",
+                "%s: the WAL now ends at this slot, and %d later slots are discarded. Brokers resume recovery automatically, which can take a minute",
                 report.slot(), report.slotsBehind());
         if (http == null && !report.losses().isEmpty()) {
             print.text(

@@ -14,6 +14,7 @@ import io.freshet.server.quorum.ReplicaMembers;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,8 @@ public final class ReplicaDeparture {
             return Duration.ZERO;
         }
         replica.leave();
-        if (replica.mark().isEmpty() && !replica.hasFailed()) {
+        if (!replica.wasUsed()) {
+            LOG.info("The WALs released the replica of this node, which none has used");
             return Duration.ZERO;
         }
         long beganNs = clock.nanoTime();
@@ -64,12 +66,23 @@ public final class ReplicaDeparture {
         }
         Duration used = Duration.ofNanos(clock.nanoTime() - beganNs);
         obstacle.ifPresentOrElse(
-                why -> LOG.warn(
-                        "Shutting down although {} may still hold records that are not uploaded, because {}. Keep this disk, and restart the node with it",
-                        config.replicaDirectory(),
-                        why),
+                why -> warn(config.replicaDirectory(), why),
                 () -> LOG.info("The WALs released the replica of this node in {} ms", used.toMillis()));
         return used;
+    }
+
+    /** Called when the replica is closed, which also follows a failure or an incomplete start. */
+    public static void warnIfSkipped(LocalReplica replica, Path directory) {
+        if (!replica.isLeaving() && replica.wasUsed()) {
+            warn(directory, "this node did not wait for the WALs to release it");
+        }
+    }
+
+    private static void warn(Path directory, String why) {
+        LOG.warn(
+                "Shutting down although {} may still hold records that are not uploaded, because {}. Keep this disk, and restart the node with it",
+                directory,
+                why);
     }
 
     /** Returns why the disk is still needed. */
@@ -79,14 +92,17 @@ public final class ReplicaDeparture {
         CompletableFuture<Boolean> othersStay = CompletableFuture.completedFuture(true);
         long probeAtNs = clock.nanoTime();
         while (true) {
-            boolean isCurrent = caughtUp.isDone();
+            if (caughtUp.isCompletedExceptionally()) {
+                caughtUp = node.controller().barrier();
+            }
+            boolean isCurrent = caughtUp.isDone() && !caughtUp.isCompletedExceptionally();
             List<Integer> owners =
                     ReplicaMembers.ownersUsing(config.nodeId(), node.manifests().wals());
             long nowNs = clock.nanoTime();
             Optional<String> obstacle = othersStay.getNow(true)
                     ? obstacle(owners, nowNs, deadlineNs)
                     : Optional.of("fewer than two other replicas are available");
-            if (owners.isEmpty() && (isCurrent || obstacle.isPresent())) {
+            if (owners.isEmpty() && isCurrent) {
                 return Optional.empty();
             }
             if (obstacle.isPresent()) {
@@ -96,7 +112,7 @@ public final class ReplicaDeparture {
                 othersStay = othersStay();
                 probeAtNs = nowNs + PROBE_PERIOD_NS;
             }
-            Waiting.forAMoment(POLL, isCurrent ? new CompletableFuture<>() : caughtUp);
+            Waiting.forAMoment(POLL, caughtUp.isDone() ? new CompletableFuture<>() : caughtUp);
         }
     }
 

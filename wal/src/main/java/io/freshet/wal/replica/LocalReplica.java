@@ -210,6 +210,15 @@ public final class LocalReplica implements Replica {
         isLeaving = true;
     }
 
+    public boolean isLeaving() {
+        return isLeaving;
+    }
+
+    /** Whether the disk may hold slots, even if the replica is not open yet. Blocks briefly. */
+    public boolean wasUsed() {
+        return Incarnation.hasUsed(parts.disk) || incarnation != null || failure != null;
+    }
+
     /** The current mark; empty until the replica is open. */
     public Optional<String> mark() {
         return Optional.ofNullable(incarnation).map(Incarnation::mark);

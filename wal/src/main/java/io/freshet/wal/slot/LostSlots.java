@@ -11,6 +11,12 @@ public final class LostSlots {
 
     private LostSlots() {}
 
+    static String ifLost(WalState wal) {
+        return wal.placement().isReplicated()
+                ? "If their disks are lost, see docs/operations/restore.md#lost-replicas"
+                : IF_DELETED;
+    }
+
     public static String howToDiscard(WalState wal, long fromSlot) {
         return "If that is not possible, discard the records that cannot be read and all later ones with"
                 + " bin/freshet storage repair, or if no broker is running, with: bin/freshet storage end-wal "

@@ -172,7 +172,7 @@ public final class QuorumSlots<P extends SlotPlace> implements SlotSource {
                 ? new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         what + " was not found in the stores that respond: " + places
-                                + ". Restore access to the others. " + LostSlots.IF_DELETED)
+                                + ". Restore access to the others. " + LostSlots.ifLost(wal))
                 : new FreshetException(
                         ErrorKind.CORRUPT,
                         what + " is missing or corrupt in all stores: " + places + ". Restore one of its copies. "

@@ -5,6 +5,7 @@ import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.LowDisks;
 import io.freshet.broker.feature.ReplicaShortfall;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -54,6 +56,13 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                                     id,
                                     event.text(),
                                     "Fix the cause, and start the broker only if its process has ended. See docs/operations/troubleshooting.md#isolated-broker")));
+            List<Integer> awaiting = isDown
+                    ? awaiting(
+                            id,
+                            metadata.manifests().wals(),
+                            other -> brokers.get(other) == null
+                                    || brokers.get(other).fenced())
+                    : List.of();
             if (isDown && led.containsKey(id)) {
                 problems.add(
                         Problem.bad(
@@ -61,7 +70,15 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                                 id,
                                 "Broker " + id + " is down, and " + led.get(id)
                                         + (led.get(id) == 1 ? " partition is" : " partitions are") + " offline",
-                                "Restart the broker with its WAL volume. On the block WAL, only that volume has their most recent records. On other WALs, the takeover needs the object store, and can need every voter: search the brokers' logs for 'Failed to seal'. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
+                                "Restart the broker with its WAL volume. On the block WAL, only that volume has their most recent records. On other WALs, the takeover needs the object store, and can need the other nodes that are down: search the brokers' logs for 'Failed to seal'. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
+            } else if (isDown && !awaiting.isEmpty()) {
+                problems.add(
+                        Problem.note(
+                                "broker_down",
+                                id,
+                                "Broker " + id + " is down, and the takeover of the brokers " + awaiting
+                                        + " may wait for its WAL replica",
+                                "Restart the broker with its disk. If the disk is lost, see docs/operations/restore.md#lost-replicas"));
             } else if (isDown && departure.isEmpty() && !MemberState.isDrainedByConfig(image, id)) {
                 problems.add(Problem.note(
                         "broker_down",
@@ -93,6 +110,17 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 .get()
                 .ifPresent(text -> problems.add(Problem.note("failover", "", text, BrokerStatus.FAILOVER_ADVICE)));
         return problems;
+    }
+
+    /** The other brokers that are down, and whose unsealed WALs have a replica on this node. */
+    static List<Integer> awaiting(int nodeId, List<WalState> wals, IntPredicate isDown) {
+        return wals.stream()
+                .filter(wal -> !wal.isSealed() && wal.brokerId() != nodeId && isDown.test(wal.brokerId()))
+                .filter(wal -> wal.placement().stores().stream()
+                        .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == nodeId))
+                .map(WalState::brokerId)
+                .distinct()
+                .toList();
     }
 
     List<Problem> replicas() {

@@ -4,6 +4,9 @@ package io.freshet.console.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.feature.ReplicaShortfall;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -37,5 +40,19 @@ class ClusterChecksTest {
                 .toList());
         assertThat(problems).extracting(Problem::topic).containsExactly("a", "b", "c", "d", "e", null);
         assertThat(problems.get(5).what()).contains("7 topics");
+    }
+
+    @Test
+    void aBrokerIsAwaitedByTheUnsealedWalsOfOtherFailedBrokers() {
+        WalPlacement placement = new WalPlacement(
+                1, List.of(WalStore.replica(4, "m"), WalStore.replica(5, "m"), WalStore.replica(6, "")));
+        List<WalState> wals = List.of(
+                new WalState(1, 1, 0, WalState.NOT_SEALED, placement),
+                new WalState(4, 1, 0, WalState.NOT_SEALED, placement),
+                new WalState(7, 1, 0, 9, placement));
+
+        assertThat(ClusterChecks.awaiting(5, wals, id -> id != 1)).containsExactly(4);
+        assertThat(ClusterChecks.awaiting(4, wals, id -> id != 1)).isEmpty();
+        assertThat(ClusterChecks.awaiting(6, wals, id -> id != 1)).isEmpty();
     }
 }
