@@ -36,17 +36,19 @@ public final class CostPlanner {
         CostPlanner planner = new CostPlanner(load, cloud);
         List<String> sources = new ArrayList<>(
                 List.of(cloud.machineSource, cloud.diskSource, cloud.store().source()));
-        List<Setup> setups = new ArrayList<>();
-        for (LocalClients local : LocalClients.values()) {
-            setups.addAll(planner.kafka(local));
-            setups.add(planner.replicatedWal(local));
-            if (local != LocalClients.CONSUMERS) {
-                setups.add(planner.s3Wal(local));
-            } else if (cloud == Cloud.AWS) { // ListPrices has no single-zone stores of other clouds
-                setups.add(planner.expressWal());
-                sources.add(ListPrices.S3_EXPRESS.source());
-            }
+        // Scripts may rely on the positions in the JSON, so new setups are added at the end.
+        List<Setup> setups = new ArrayList<>(planner.kafka(LocalClients.CONSUMERS));
+        setups.add(planner.replicatedWal(LocalClients.NONE));
+        setups.add(planner.replicatedWal(LocalClients.CONSUMERS));
+        if (cloud == Cloud.AWS) { // ListPrices has no single-zone stores of other clouds
+            setups.add(planner.expressWal());
+            sources.add(ListPrices.S3_EXPRESS.source());
         }
+        setups.add(planner.s3Wal(LocalClients.NONE));
+        setups.add(planner.s3Wal(LocalClients.ALL));
+        setups.addAll(planner.kafka(LocalClients.NONE));
+        setups.addAll(planner.kafka(LocalClients.ALL));
+        setups.add(planner.replicatedWal(LocalClients.ALL));
         return new CostPlan(load, cloud, load.brokers(), "USD", List.copyOf(sources), List.copyOf(setups));
     }
 

@@ -34,6 +34,20 @@ class CostPlannerTest {
     }
 
     @Test
+    void theSetupsOfRelease050KeepTheirPositions() {
+        assertThat(CostPlanner.plan(new Workload(MIB, 1, 86_400), Cloud.AWS).setups())
+                .map(setup -> setup.name() + "/" + setup.localClients())
+                .startsWith(
+                        "Kafka/consumers",
+                        "Kafka, tiered storage/consumers",
+                        "Replicated WAL (default)/none",
+                        "Replicated WAL/consumers",
+                        "Express WAL/consumers",
+                        "S3 WAL/none",
+                        "S3 WAL/all");
+    }
+
+    @Test
     void withoutConsumersTheReplicatedWalSendsOneCopyAcrossZones() {
         assertThat(CostPlanner.plan(new Workload(75 * MIB, 0, 86_400), Cloud.AWS)
                         .setups())

@@ -12,6 +12,7 @@ import io.freshet.cost.Workload;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -26,6 +27,14 @@ final class PlanText {
             Kafka has three replicas on disks that are 80% full. With tiered storage, they hold one hour.
             Transactions, other clients that wait, and bucket versioning add to Freshet's cost; see docs/guides/cost.md.
             """;
+
+    private static final List<String> LOCAL_CLIENTS = List.of("none", "consumers", "all");
+
+    /** Groups the setups by their clients, each group with Kafka first and the S3 WAL last. */
+    private static final Comparator<Setup> ORDER = Comparator.comparingInt(
+                    (Setup setup) -> LOCAL_CLIENTS.indexOf(setup.localClients()))
+            .thenComparing(setup -> !setup.name().startsWith("Kafka"))
+            .thenComparing(setup -> setup.name().startsWith("S3"));
 
     private PlanText() {}
 
@@ -42,7 +51,7 @@ final class PlanText {
                 hours < 48 ? number(hours) + " h" : number(hours / 24) + " days",
                 plan.brokers()));
         lines.add("");
-        lines.addAll(table(plan.setups()).takeLines());
+        lines.addAll(table(plan.setups().stream().sorted(ORDER).toList()).takeLines());
         lines.add("");
         lines.addAll(NOTES.lines().toList());
         lines.add("");
