@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
@@ -28,11 +29,13 @@ final class AbsentBrokers {
     private final CommandQueue queue;
     private final Clock clock;
     private final long afterMs;
+    private final IntPredicate isVoter;
     private final Map<Integer, Absence> absences = new HashMap<>();
 
     private record Absence(long brokerEpoch, long sinceNs, long waitNs) {}
 
-    AbsentBrokers(CommandQueue queue, CommandInputs inputs) {
+    AbsentBrokers(CommandQueue queue, CommandInputs inputs, IntPredicate isVoter) {
+        this.isVoter = isVoter;
         this.queue = queue;
         this.clock = inputs.clock();
         this.afterMs = inputs.staticConfig().get(MemberState.FORGET_AFTER_MS_CONFIG) instanceof Number ms
@@ -79,7 +82,7 @@ final class AbsentBrokers {
         }
     }
 
-    private static Decision<Boolean> forget(Speculation state, int brokerId, long brokerEpoch) {
+    private Decision<Boolean> forget(Speculation state, int brokerId, long brokerEpoch) {
         MetadataImage image = state.image();
         BrokerRegistration known = image.cluster().broker(brokerId);
         if (known == null || known.epoch() != brokerEpoch || isNeeded(state, brokerId)) {
@@ -88,7 +91,7 @@ final class AbsentBrokers {
         return Decision.of(List.of(MemberCommands.unregistration(known)), true);
     }
 
-    private static boolean isNeeded(Speculation state, int brokerId) {
+    private boolean isNeeded(Speculation state, int brokerId) {
         MemberView members = state.manifests().members();
         MemberState member = members.member(brokerId);
         return member == null
@@ -101,9 +104,10 @@ final class AbsentBrokers {
                         .anyMatch(wal -> !wal.isFreed() && (wal.brokerId() == brokerId || hasReplicaOn(wal, brokerId)));
     }
 
-    /** The replica of an unregistered broker counts as lost, which only an operator may decide. */
-    private static boolean hasReplicaOn(WalState wal, int brokerId) {
-        return wal.placement().stores().stream()
-                .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == brokerId);
+    /** The replica of an unregistered broker counts as lost, which only an operator may decide. That of a voter needs no registration. */
+    private boolean hasReplicaOn(WalState wal, int brokerId) {
+        return !isVoter.test(brokerId)
+                && wal.placement().stores().stream()
+                        .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == brokerId);
     }
 }

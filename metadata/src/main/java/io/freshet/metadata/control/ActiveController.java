@@ -73,7 +73,7 @@ public final class ActiveController implements ClusterController {
             ToLongFunction<Boolean> auditMirror) {
         this.policies = new PolicyChecks(queue, inputs.clock());
         this.table = new CommandTable(queue, policies);
-        this.maintenance = new ControllerMaintenance(queue, inputs, sessionTimeoutMs);
+        this.maintenance = new ControllerMaintenance(queue, inputs, sessionTimeoutMs, isVoter);
         this.balancer = new Balancer(queue.nodeId(), queue, inputs, planner);
         this.removals = new StreamRemovals(queue, inputs);
         ConfigCommands configs = new ConfigCommands(inputs, policies);

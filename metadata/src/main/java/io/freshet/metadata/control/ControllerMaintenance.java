@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.image.MetadataImage;
@@ -69,11 +70,11 @@ public final class ControllerMaintenance {
     /** Null if listeners are not probed. */
     private @Nullable SessionGrace grace;
 
-    ControllerMaintenance(CommandQueue queue, CommandInputs inputs, long sessionTimeoutMs) {
+    ControllerMaintenance(CommandQueue queue, CommandInputs inputs, long sessionTimeoutMs, IntPredicate isVoter) {
         this.queue = queue;
         this.clock = inputs.clock();
         this.replicaLists = new ReplicaLists(queue);
-        this.absent = new AbsentBrokers(queue, inputs);
+        this.absent = new AbsentBrokers(queue, inputs, isVoter);
         this.sessions = new BrokerSessions(clock, sessionTimeoutMs);
         this.provenForNs = TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs) / PROVEN_FOR_DIVISOR;
         this.sessionTimeoutMs = sessionTimeoutMs;

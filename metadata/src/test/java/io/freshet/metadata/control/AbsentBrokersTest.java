@@ -19,6 +19,7 @@ import io.freshet.metadata.state.ManifestStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,6 +69,8 @@ class AbsentBrokersTest implements Clock {
     @SuppressWarnings("NullAway.Init")
     private ActiveController controller;
 
+    private final Set<Integer> voters = new HashSet<>(Set.of(1));
+
     private void start(Map<String, Object> config) {
         store = ManifestStore.open(directory, "cluster");
         state = new ClusterState(store);
@@ -86,7 +89,7 @@ class AbsentBrokersTest implements Clock {
                 SESSION_MS,
                 Runnable::run,
                 Runnable::run,
-                id -> true,
+                voters::contains,
                 offset -> offset,
                 () -> 0,
                 isDamaged -> 0);
@@ -253,6 +256,20 @@ class AbsentBrokersTest implements Clock {
         commit(controller.trimWal(2, walEpoch, 4));
         pass(FORGET_MS);
         assertThat(registered()).containsExactly(1, 2);
+    }
+
+    @Test
+    void theReplicaOfAVoterDoesNotKeepItsBrokerRegistered() {
+        start();
+        voters.add(3);
+        long epoch = join(2, "express");
+        List.of(3, 4).forEach(id -> join(id, "s3"));
+        WalPlacement placement = new WalPlacement(
+                1, List.of(WalStore.replica(3, "a"), WalStore.replica(4, "b"), WalStore.replica(1, "c")));
+        commit(controller.placeWal(2, WalEpochs.express(epoch), placement));
+        running.keySet().retainAll(Set.of(1, 2));
+        pass(2 * FORGET_MS);
+        assertThat(registered()).containsExactly(1, 2, 4);
     }
 
     @Test
