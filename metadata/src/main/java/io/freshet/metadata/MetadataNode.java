@@ -79,6 +79,11 @@ public interface MetadataNode extends AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** As {@link #mirrored}, but stops waiting for a slow store after half a second. For the replicated WAL. */
+    default CompletableFuture<Void> mirroredBriefly() {
+        return mirrored();
+    }
+
     /**
      * Adds a listener. It first receives the current image with a delta from the empty image, and then every change in order. It is called
      * on the metadata thread and must not block.

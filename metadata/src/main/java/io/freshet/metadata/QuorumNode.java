@@ -82,6 +82,7 @@ public final class QuorumNode implements MetadataNode {
     private final Map<String, ?> staticConfig;
     private final CommitPath path;
     private final MirrorBarrier barrier;
+    private final BriefWaits briefWaits;
     private final ClusterController controller;
     private final SnapshotSchedule snapshots;
     private final Counter revokedSessions;
@@ -91,6 +92,7 @@ public final class QuorumNode implements MetadataNode {
     private final OffsetWaiters waiting = new OffsetWaiters();
     private final List<ApiMessageAndVersion> bootstrap = new ArrayList<>();
     private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
+    private volatile boolean usesReplicatedWal;
     private volatile boolean isClosed;
 
     /** A node that {@link #start} sets going; for those who bring their own log and threads, see {@link MetadataNodes}. */
@@ -123,7 +125,10 @@ public final class QuorumNode implements MetadataNode {
         this.routed = parts.routing.map(routing -> new RoutedController(new LocalCommandHost(), routing));
         ClusterController direct = routed.isPresent() ? routed.get() : local;
         this.barrier = new MirrorBarrier(direct, threads.ticks());
-        this.controller = awaitsMirror ? new MirroredCommands(direct, state.manifests(), this::mirrored) : direct;
+        this.briefWaits = new BriefWaits(threads.ticks());
+        this.controller = awaitsMirror
+                ? new MirroredCommands(direct, state.manifests(), this::mirrored, briefWaits, () -> usesReplicatedWal)
+                : direct;
         this.service = new CommandService(new LocalCommandHost(), registry);
         this.follower = parts.following
                 .filter(settings -> state.coverage() != null)
@@ -271,6 +276,16 @@ public final class QuorumNode implements MetadataNode {
         return FreshetVersion.of(state.image()) >= FreshetVersion.QUORUM_MIRROR || isActiveController()
                 ? barrier.await(state.appliedOffset() + 1)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> mirroredBriefly() {
+        return briefWaits.limit(mirrored());
+    }
+
+    /** Declares that the replicated WAL is the default of this node's broker, whose start then waits only briefly for the mirror. */
+    public void useReplicatedWal() {
+        usesReplicatedWal = true;
     }
 
     @Override

@@ -314,6 +314,9 @@ final class BrokerWiring {
                 WalSelection.resolve(config, defaultWal, node.voterIds().size());
         config = selection.config();
         walNotice = selection.notice();
+        if (config.wal().isReplicatedByDefault()) {
+            node.useReplicatedWal();
+        }
         wiring.brokerConfigs().useClusterDefaults(config.kafka());
         long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);

@@ -14,6 +14,8 @@ import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
 import io.freshet.broker.coordinator.ReadinessGate;
@@ -269,7 +271,7 @@ final class KafkaWiring {
                         new Ownership(config.nodeId(), brokerEpoch),
                         metadata.manifests(),
                         (streamId, leaderEpoch, source) -> CompletableFuture.allOf(
-                                        metadata.manifestKept(streamId), metadata.mirrored())
+                                        metadata.manifestKept(streamId), mirroredFor(streamId, metadata))
                                 .thenCompose(kept -> streams.open(streamId, leaderEpoch, source)),
                         context,
                         this::laneOf,
@@ -374,6 +376,18 @@ final class KafkaWiring {
     }
 
     /** The topic's WAL lane; the default if this broker does not run the one that the topic names. */
+    private CompletableFuture<Void> mirroredFor(long streamId, MetadataNode metadata) {
+        WalSettings wal = config.wal();
+        boolean isReplicated = wal.isReplicated()
+                && metadata.manifests()
+                        .partition(streamId)
+                        .map(partition -> topicConfigs.lane(partition.topic()))
+                        .map(lane -> wal.runs(lane) ? lane : wal.defaultLane())
+                        .filter(WalKeys.EXPRESS::equals)
+                        .isPresent();
+        return isReplicated ? metadata.mirroredBriefly() : metadata.mirrored();
+    }
+
     private String laneOf(String topic) {
         String lane = topicConfigs.lane(topic);
         if (config.wal().runs(lane)) {

@@ -208,4 +208,9 @@ public record WalSettings(
     public boolean isReplicated() {
         return runs(WalKeys.EXPRESS) && uris.express().isEmpty();
     }
+
+    /** Whether topics that specify no WAL use the replicated one, so that the broker can serve without the object store. */
+    public boolean isReplicatedByDefault() {
+        return isReplicated() && defaultLane.equals(WalKeys.EXPRESS);
+    }
 }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** A clock and its timers, both moved by the test; one thread. */
-final class ManualTime implements Clock, Scheduler {
+public final class ManualTime implements Clock, Scheduler {
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::atMs).thenComparingLong(Timer::order));
     private long nowMs = 1_000;
@@ -33,7 +33,7 @@ final class ManualTime implements Clock, Scheduler {
     }
 
     /** Runs what becomes due within {@code ms}, in order. */
-    void advance(long ms) {
+    public void advance(long ms) {
         long untilMs = nowMs + ms;
         for (Timer next = timers.peek(); next != null && next.atMs <= untilMs; next = timers.peek()) {
             timers.poll();
