@@ -3,6 +3,7 @@ package io.freshet.server;
 
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -73,7 +74,8 @@ public final class BrokerServer implements NodeServer {
                 scheduler,
                 Randomness.secure(),
                 meters,
-                opened.add("node security", NodeSecurity.of(config, clock, meters)));
+                opened.add("node security", NodeSecurity.of(config, clock, meters)),
+                readiness.checks());
         try {
             this.wired = new BrokerWiring(config, runtime, walDevices, readiness, endOfService, opened)
                     .wire(mayFormat, incarnations);
@@ -99,24 +101,33 @@ public final class BrokerServer implements NodeServer {
 
     /** The same, with another way to the block lane's device. */
     public static BrokerServer start(ServerConfig config, WalDevices walDevices) {
-        return joined(config, walDevices, false, new Incarnations());
+        return joined(config, walDevices, false, new Incarnations(), "");
     }
 
     /** The same; a directory that is not formatted and cannot be restored becomes that of a new cluster. */
     public static BrokerServer startOrFormat(ServerConfig config) {
-        return joined(config, WalDevices.ofThisMachine(), true, new Incarnations());
+        return joined(config, WalDevices.ofThisMachine(), true, new Incarnations(), "");
     }
 
     @Override
     public BrokerServer rejoin() {
-        return joined(config, walDevices, false, incarnations);
+        return joined(config, walDevices, false, incarnations, causeOf(endOfService));
+    }
+
+    private static String causeOf(EndOfService ended) {
+        return ended.failure().thenApply(Throwable::getMessage).getNow("");
     }
 
     /** A process that stands still while it starts may come too late for its own session; then it registers once more. */
     private static BrokerServer joined(
-            ServerConfig config, WalDevices walDevices, boolean mayFormat, Incarnations incarnations) {
+            ServerConfig config,
+            WalDevices walDevices,
+            boolean mayFormat,
+            Incarnations incarnations,
+            String rejoinCause) {
         while (true) {
-            Readiness readiness = new Readiness(Clock.system());
+            Readiness readiness = new Readiness(Clock.system(), new HealthChecks(config.nodeId(), true));
+            readiness.rejoining(rejoinCause);
             EndOfService endOfService = new EndOfService(reason -> readiness.phase("stopping: " + reason));
             try {
                 return new BrokerServer(config, walDevices, mayFormat, incarnations, readiness, endOfService);

@@ -15,6 +15,8 @@ import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.ClientRouting;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.feature.SharedServices;
+import io.freshet.broker.health.HealthChecks;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.http.LoginEndpoint;
 import io.freshet.broker.http.TokenEndpoint;
 import io.freshet.broker.lag.GroupLags;
@@ -58,6 +60,7 @@ import io.freshet.server.health.LeaseHealth;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaDeparture;
 import io.freshet.server.health.ReplicaWarning;
+import io.freshet.server.health.StorageHealth;
 import io.freshet.server.health.StoreReachability;
 import io.freshet.server.inspect.BalanceQueries;
 import io.freshet.server.inspect.StorageQueries;
@@ -86,12 +89,10 @@ import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
@@ -110,7 +111,6 @@ final class BrokerWiring {
     /** Includes the default WAL of the cluster once the metadata is loaded. */
     private ServerConfig config;
 
-    private Optional<BrokerStatus.WalNotice> walNotice = Optional.empty();
     private final NodeRuntime runtime;
     private final WalDevices walDevices;
     private final Readiness readiness;
@@ -185,7 +185,7 @@ final class BrokerWiring {
                 new WalWiring(config, runtime, walDevices, reason -> readiness.phase(RECOVERING + ": " + reason));
         JmxWiring jmx = JmxWiring.start(config, runtime, quorum.wiring, quorum.node, http.metrics(), opened);
         jmx.addBrokerState(readiness);
-        Supplier<List<String>> nodeProblems = quorum.wiring.watchNode(quorum.node, opened);
+        HealthChecks.Check nodeCheck = quorum.wiring.watchNode(quorum.node, opened);
         authenticate(security, quorum, http);
         Registration registration = register(quorum, security, blockWal, incarnations);
         BrokerListeners listeners = opened.add(
@@ -231,24 +231,23 @@ final class BrokerWiring {
         jmx.addNetwork(network);
         LeaseHealth lease = extendLease(
                 quorum, registration.membership.lease(), context.topics().partitions(), wal);
-        Supplier<List<String>> peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
+        new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         FailoverWarning failover = new FailoverWarning(config, quorum.node);
         ReplicaWarning replicaWarning =
                 new ReplicaWarning(config, quorum.node, context.topics().configs());
         replicaWarning.logForNewTopics();
+        runtime.health().addOfCluster(failover::problems);
+        runtime.health().addOfCluster(replicaWarning::problems);
         opened.add("features", features)
                 .onServing(new BrokerStatus(
                         bootstrap,
-                        () -> consoleProblems(peers, lease, wal, quorum.fencing),
+                        runtime.health(),
                         endOfService::departure,
                         wal::expressStores,
                         network::clients,
                         quorum.wiring::describeQuorum,
-                        failover::text,
-                        walNotice,
-                        replicaWarning::all,
                         kafka.outcomes()::failing,
-                        quorum.wiring.disks(),
+                        quorum.wiring.disks()::ofVoters,
                         kafka.check()));
 
         watchForFailures(quorum, registration, wal);
@@ -262,16 +261,8 @@ final class BrokerWiring {
         watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
         failover.logWhenItApplies();
         http.complete();
-        readiness.ready(() -> {
-            Optional<String> departure = endOfService.departure();
-            if (departure.isPresent()) {
-                return List.of("this broker " + departure.get());
-            }
-            List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : nodeProblems.get());
-            problems.addAll(problems(lease, streams, wal));
-            problems.addAll(quorum.fencing.problems());
-            return problems;
-        });
+        addChecks(nodeCheck, lease, streams, wal, quorum.fencing);
+        readiness.ready();
         return new Wired(
                 quorum.node,
                 quorum.store,
@@ -313,7 +304,7 @@ final class BrokerWiring {
         WalSelection selection =
                 WalSelection.resolve(config, defaultWal, node.voterIds().size());
         config = selection.config();
-        walNotice = selection.notice();
+        selection.notice().ifPresent(notice -> runtime.health().add(() -> List.of(notice)));
         if (config.wal().isReplicatedByDefault()) {
             node.useReplicatedWal();
         }
@@ -536,29 +527,19 @@ final class BrokerWiring {
         opened.add("WAL monitor", watching::cancel);
     }
 
-    /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
-    private List<String> consoleProblems(
-            Supplier<List<String>> peers, LeaseHealth lease, WalWiring wal, FencingHealth fencing) {
-        List<String> problems = new ArrayList<>(readiness.notReadyReasons());
-        problems.addAll(runtime.security().problems());
-        problems.addAll(peers.get());
-        problems.addAll(lease.warnings());
-        problems.addAll(wal.warnings());
-        problems.addAll(fencing.warnings());
-        config.wal().uris().sharedZoneWarning().ifPresent(problems::add);
-        return problems;
-    }
-
-    private List<String> problems(LeaseHealth lease, StreamStorage streams, WalWiring wal) {
-        List<String> problems = new ArrayList<>(lease.problems());
-        // Uploads also wait for the quorum, so without a lease they prove nothing about the store.
-        if (problems.isEmpty() && streams.isOverloaded() && !lease.isServingWithoutQuorum()) {
-            problems.add("uploads lag behind appends: the object store is slow or unreachable");
-        }
-        streams.failedLanes()
-                .forEach((lane, why) -> problems.add("WAL lane " + lane
-                        + " has failed; writes to it are rejected until it recovers: " + why.getMessage()));
-        problems.addAll(wal.problems());
-        return problems;
+    private void addChecks(
+            HealthChecks.Check node, LeaseHealth lease, StreamStorage streams, WalWiring wal, FencingHealth fencing) {
+        HealthChecks health = runtime.health();
+        health.addOverriding(endOfService::problems);
+        health.add(() -> lease.isServingWithoutQuorum() ? List.of() : node.problems());
+        health.add(lease::problems);
+        health.add(new StorageHealth(streams, lease)::problems);
+        health.add(wal::problems);
+        health.add(fencing::problems);
+        config.wal()
+                .uris()
+                .sharedZoneWarning()
+                .ifPresent(what -> health.add(
+                        () -> List.of(Problem.warning("zones", what, "See docs/get-started/choosing-a-wal.md"))));
     }
 }

@@ -6,6 +6,7 @@ import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.OpenedParts;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class ControllerServer implements NodeServer {
 
     private ControllerServer(ServerConfig config, Clock clock) {
         this.config = config;
-        this.readiness = new Readiness(clock);
+        this.readiness = new Readiness(clock, new HealthChecks(config.nodeId(), false));
         this.endOfService = new EndOfService(reason -> readiness.phase("stopping: " + reason));
         endOfService.reportTo(readiness.liveness());
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -66,7 +66,8 @@ public final class ControllerServer implements NodeServer {
                     scheduler,
                     Randomness.secure(),
                     meters,
-                    opened.add("node security", NodeSecurity.of(config, clock, meters)));
+                    opened.add("node security", NodeSecurity.of(config, clock, meters)),
+                    readiness.checks());
             this.node = wire(runtime);
         } catch (RuntimeException | Error e) {
             opened.close();
@@ -94,7 +95,7 @@ public final class ControllerServer implements NodeServer {
         readiness.phase("waiting for the metadata quorum's leader");
         MetadataWiring wiring = new MetadataWiring(config, runtime);
         QuorumNode started = wiring.launch(mirror(runtime), readiness.liveness(), opened);
-        Supplier<List<String>> problems = wiring.watchNode(started, opened);
+        HealthChecks.Check problems = wiring.watchNode(started, opened);
         departure = new ReplicaDeparture(
                 config,
                 started,
@@ -110,11 +111,16 @@ public final class ControllerServer implements NodeServer {
         return started;
     }
 
-    private void awaitAuthorizer(MetadataWiring wiring, Supplier<List<String>> problems) {
-        wiring.authorizerStarted().thenRun(() -> readiness.ready(problems)).exceptionally(error -> {
-            endOfService.end(FreshetException.of(error));
-            return null;
-        });
+    private void awaitAuthorizer(MetadataWiring wiring, HealthChecks.Check problems) {
+        wiring.authorizerStarted()
+                .thenRun(() -> {
+                    readiness.checks().add(problems);
+                    readiness.ready();
+                })
+                .exceptionally(error -> {
+                    endOfService.end(FreshetException.of(error));
+                    return null;
+                });
     }
 
     /** A controller needs the object store only for the mirror, so it also starts without one. */

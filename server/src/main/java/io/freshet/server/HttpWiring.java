@@ -8,9 +8,12 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.HttpHostNames;
 import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.http.HttpAuthenticationMode;
 import io.freshet.broker.http.HttpGate;
 import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
 import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.broker.metrics.MetricsEndpoints;
 import io.freshet.common.ErrorKind;
@@ -27,7 +30,9 @@ import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +51,8 @@ final class HttpWiring {
     private final Optional<ConsoleServer> registryListener;
     private final AtomicBoolean isComplete = new AtomicBoolean();
 
+    record NodeStatus(int nodeId, List<Problem> problems) {}
+
     private HttpWiring(ServerConfig config, NodeRuntime runtime, HealthSource health, OpenedParts opened) {
         this.config = config;
         HttpTls tls = config.isHttpSecured() || config.isRegistrySecured() ? HttpTls.open(runtime.security()) : null;
@@ -59,6 +66,7 @@ final class HttpWiring {
                                 config.nodeId(), runtime.clock(), runtime.scheduler(), runtime.randomness(), tls)));
         this.routes = HttpRoutes.create(gate, isComplete::get);
         metrics.addTo(routes);
+        serveProblems(runtime.health());
         this.registryRoutes = new RegistryRoutes(config.quorum().isBroker());
         registryRoutes.addTo(routes);
         this.listener = config.httpListener().isEmpty()
@@ -92,6 +100,16 @@ final class HttpWiring {
                 .strongReference(true)
                 .register(runtime.meters());
         return new HttpWiring(config, runtime, health, opened);
+    }
+
+    /** Unlike the status of the cluster, this needs neither a broker nor a complete start. */
+    private void serveProblems(HealthChecks checks) {
+        routes.get("/api/status/node", Permission.DESCRIBE_CLUSTER, call -> {
+            List<Problem> problems = checks.problemsOfNode().stream()
+                    .map(problem -> problem.shownTo(call.permissions()::seesTopic))
+                    .toList();
+            return CompletableFuture.completedFuture(HttpRoutes.json(200, new NodeStatus(config.nodeId(), problems)));
+        });
     }
 
     private static void bindProcessMetrics(MeterRegistry meters, OpenedParts opened) {

@@ -18,7 +18,9 @@ import io.freshet.broker.config.QuorumSettings;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.controller.LeaderForwarder;
 import io.freshet.broker.controller.QuorumApis;
-import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.health.HealthChecks;
+import io.freshet.broker.health.NodeReport;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
 import io.freshet.common.proxy.ProxyFallback;
@@ -51,6 +53,7 @@ import io.freshet.server.health.BlockingCheck;
 import io.freshet.server.health.DiskSpace;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaAdmission;
+import io.freshet.server.health.SlowDisk;
 import io.freshet.server.health.SocketProbes;
 import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.Liveness;
@@ -75,7 +78,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -202,17 +204,16 @@ public final class MetadataWiring {
                 !config.values().getOrDefault(GuardPlugins.QUOTA, "").isBlank();
         VoterLocator voters =
                 new VoterLocator(config.nodeId(), quorum, node, voter -> disks().responds(voter), runtime.clock());
+        addChecks(space, voters);
         disks = new DiskQueries(
+                config.nodeId(),
                 node,
-                () -> new LowDisks.Report(
+                () -> new NodeReport(
                         space.low(),
                         allFaults(),
-                        voters.differences(),
                         hasQuotaCallback,
                         config.kafka().rack().orElse(""),
-                        Optional.ofNullable(replica)
-                                .flatMap(local -> local.load().shortage())
-                                .orElse(null)),
+                        runtime.health().problemsOfNode()),
                 peers,
                 runtime.scheduler());
         opened.add(
@@ -248,6 +249,26 @@ public final class MetadataWiring {
         return node;
     }
 
+    private void addChecks(DiskSpace space, VoterLocator voters) {
+        int id = config.nodeId();
+        HealthChecks health = runtime.health();
+        health.add(runtime.security()::problems);
+        health.add(() -> space.low().stream().map(NodeReport.Disk::problem).toList());
+        health.add(() ->
+                allFaults().stream().map(fault -> NodeReport.fault(id, fault)).toList());
+        health.add(() -> voters.differences().stream()
+                .map(note -> Problem.note(
+                        "setting",
+                        id,
+                        "Node " + id + ": " + note,
+                        "Restart the node after you change its configuration"))
+                .toList());
+        health.add(() -> Stream.ofNullable(replica)
+                .flatMap(local -> local.load().shortage().stream())
+                .map(shortage -> SlowDisk.problem(id, shortage))
+                .toList());
+    }
+
     private List<String> allFaults() {
         return Stream.concat(faults.all().stream(), ProxyFallback.problems().stream())
                 .toList();
@@ -270,8 +291,8 @@ public final class MetadataWiring {
         return new NodeReplicas(config, node, replica(), runtime);
     }
 
-    /** Returns why a launched node is not ready as a voter, or as the holder of a replica. */
-    Supplier<List<String>> watchNode(QuorumNode node, OpenedParts opened) {
+    /** Returns why a launched node is not ready as a voter, or as the holder of a replica. It must not run before the node has started. */
+    HealthChecks.Check watchNode(QuorumNode node, OpenedParts opened) {
         ReplicaAdmission admission =
                 new ReplicaAdmission(config.nodeId(), config.kafka().rack().orElse(""), node, replica());
         if (!quorum.isController()) {
@@ -279,7 +300,7 @@ public final class MetadataWiring {
         }
         QuorumWatch watch = QuorumWatch.start(node, config, runtime, opened);
         return () -> {
-            List<String> problems = watch.problems();
+            List<Problem> problems = watch.problems();
             return problems.isEmpty() ? admission.problems() : problems;
         };
     }

@@ -19,12 +19,9 @@ import io.freshet.metadata.log.PeerRequests;
 import io.freshet.server.health.AdvertisedAddresses;
 import io.freshet.server.health.BlockingCheck;
 import io.freshet.server.lifecycle.NodeRuntime;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -57,8 +54,8 @@ record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadat
                 runtime.clock());
     }
 
-    /** Starts to probe the other brokers, and this one if a connection to it depends on TLS or SASL. Returns the problems. */
-    Supplier<List<String>> watch(FeatureContext context, OpenedParts opened) {
+    /** Starts to probe the other brokers, and this one if a connection to it depends on TLS or SASL. */
+    void watch(FeatureContext context, OpenedParts opened) {
         PeerListener listener = config.brokerPeers();
         boolean probesItself = listener.protocol() != SecurityProtocol.PLAINTEXT;
         context.endpoints().peerRequests().add(Peers.PROBE, request -> CompletableFuture.completedFuture(true));
@@ -75,8 +72,8 @@ record PeerWiring(ServerConfig config, NodeRuntime runtime, MetadataNode metadat
         opened.add("probes of other brokers", probing::cancel);
         AdvertisedAddresses addresses = new AdvertisedAddresses(config, metadata, runtime.meters());
         opened.add("address check", new BlockingCheck("freshet-address-check", runtime.scheduler(), addresses::probe));
-        return () -> Stream.concat(addresses.problems().stream(), health.problems().stream())
-                .toList();
+        runtime.health().add(addresses::problems);
+        runtime.health().add(health::problems);
     }
 
     private Map<String, Object> clientSettings() {

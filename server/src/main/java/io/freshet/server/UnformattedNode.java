@@ -4,14 +4,15 @@ package io.freshet.server;
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
-import io.freshet.http.HealthSource;
 import io.freshet.metadata.log.PeerRequests;
 import io.freshet.server.lifecycle.NodeRuntime;
+import io.freshet.server.lifecycle.Readiness;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ public final class UnformattedNode implements AutoCloseable {
 
     private final ServerConfig config;
     private final OpenedParts opened = new OpenedParts();
-    private final Health health = new Health();
+    private final Readiness health;
     private final Map<Node, CompletableFuture<Optional<Quorum>>> inFlight = new HashMap<>();
     private @Nullable NodeRuntime runtime;
     private @Nullable PeerRequests peers;
@@ -60,11 +61,14 @@ public final class UnformattedNode implements AutoCloseable {
 
     public UnformattedNode(ServerConfig config) {
         this.config = config;
+        this.health = new Readiness(
+                Clock.system(),
+                new HealthChecks(config.nodeId(), config.quorum().isBroker()));
     }
 
     /** Reports {@code reason} at {@code /readyz}. */
     public void report(String reason) {
-        health.reason = reason;
+        health.phase(reason);
         if (!servesHttp) {
             servesHttp = true;
             HttpWiring.start(config, runtime(), health, opened);
@@ -147,7 +151,8 @@ public final class UnformattedNode implements AutoCloseable {
                     opened.add("scheduler", Threads.scheduler("freshet-scheduler")),
                     Randomness.secure(),
                     meters,
-                    opened.add("node security", NodeSecurity.of(config, Clock.system(), meters)));
+                    opened.add("node security", NodeSecurity.of(config, Clock.system(), meters)),
+                    health.checks());
         }
         return runtime;
     }
@@ -155,20 +160,5 @@ public final class UnformattedNode implements AutoCloseable {
     @Override
     public void close() {
         opened.close();
-    }
-
-    /** Live, because a restart would not end the wait. */
-    private static final class Health implements HealthSource {
-        private volatile String reason = "";
-
-        @Override
-        public List<String> notReadyReasons() {
-            return List.of(reason);
-        }
-
-        @Override
-        public boolean isLive() {
-            return true;
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.WalPacing;
 import io.freshet.broker.config.WalSettings;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
@@ -134,34 +135,32 @@ public final class WalWiring {
                 : -1;
     }
 
-    /** Why writes wait for a store, as far as that makes the broker unready. */
-    List<String> problems() {
-        List<String> problems = new ArrayList<>();
-        stall(WalKeys.S3).ifPresent(problems::add);
-        if (settings.defaultLane().equals(WalKeys.EXPRESS)) {
-            stall(WalKeys.EXPRESS).ifPresent(problems::add);
+    /** An outage of two stores affects all brokers, so it must not take them out of service if their topics use another WAL by default. */
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        stall(WalKeys.S3)
+                .ifPresent(what -> problems.add(
+                        Problem.unready("s3_wal", what, "Check the object store, and this broker's access to it")));
+        S3Wal express = expressWal();
+        Optional<String> stall = stall(WalKeys.EXPRESS);
+        String advice = settings.isReplicated()
+                ? "Start the nodes that are not running, with their disks. Check the disks of the others, and the network"
+                : "Check the stores, and this broker's access to them";
+        if (stall.isPresent()) {
+            problems.add(
+                    settings.defaultLane().equals(WalKeys.EXPRESS)
+                            ? Problem.unready("wal_stores", stall.get(), advice)
+                            : Problem.error("wal_stores", stall.get(), advice));
+        } else if (express != null) {
+            express.stores().stream()
+                    .filter(store -> !store.isAvailable())
+                    .forEach(store -> problems.add(Problem.warning(
+                            "spare_store",
+                            "the " + settings.describe(WalKeys.EXPRESS) + " has no spare store, because " + store.uri()
+                                    + " is unavailable: " + store.problem(),
+                            advice)));
         }
         return problems;
-    }
-
-    /**
-     * Problems of the express WAL that leave the broker ready. An outage of two stores affects all brokers, so it must not take them out
-     * of service if their topics use another WAL by default.
-     */
-    List<String> warnings() {
-        S3Wal express = expressWal();
-        if (express == null) {
-            return List.of();
-        }
-        Optional<String> stall = stall(WalKeys.EXPRESS);
-        if (stall.isPresent()) {
-            return settings.defaultLane().equals(WalKeys.EXPRESS) ? List.of() : List.of(stall.get());
-        }
-        return express.stores().stream()
-                .filter(store -> !store.isAvailable())
-                .map(store -> "the " + settings.describe(WalKeys.EXPRESS) + " has no spare store, because "
-                        + store.uri() + " is unavailable: " + store.problem())
-                .toList();
     }
 
     private Optional<String> stall(String lane) {

@@ -127,7 +127,7 @@ class ControllerQuorumIT {
         assertThat(controllers.node(survivor).fault()).isNotDone();
         controllers.clock.jump(5_000);
         await().atMost(Controllers.TIMEOUT)
-                .until(() -> controllers.health(survivor).notReadyReasons().contains(QuorumWatch.NO_LEADER));
+                .until(() -> controllers.health(survivor).notReadyReasons().contains(QuorumWatch.NO_LEADER.what()));
         assertThat(controllers.health(survivor).isLive()).isTrue();
     }
 

@@ -3,6 +3,8 @@ package io.freshet.server;
 
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Randomness;
@@ -14,6 +16,7 @@ import io.freshet.server.lifecycle.NodeRuntime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -58,9 +61,17 @@ final class ObservingBroker implements AutoCloseable {
                 opened.add("scheduler", Threads.scheduler("test-observer")),
                 Randomness.secure(),
                 meters,
-                opened.add("node security", NodeSecurity.of(config, Clock.system(), meters)));
+                opened.add("node security", NodeSecurity.of(config, Clock.system(), meters)),
+                new HealthChecks(config.nodeId(), true));
         this.wiring = new MetadataWiring(config, runtime);
         this.node = wiring.launch(Optional.empty(), new Liveness(runtime.clock()), opened);
+    }
+
+    List<String> problems(String check) {
+        return runtime.health().problemsOfNode().stream()
+                .filter(problem -> problem.check().equals(check))
+                .map(Problem::what)
+                .toList();
     }
 
     @Override

@@ -70,8 +70,7 @@ class VoterAddressesIT {
             try (ObservingBroker broker =
                     new ObservingBroker(directory.resolve("broker"), 9, controllers.clusterId, VOTERS, stale)) {
                 await().atMost(Controllers.TIMEOUT)
-                        .untilAsserted(() -> assertThat(
-                                        broker.wiring.disks().ofThisNode().notes())
+                        .untilAsserted(() -> assertThat(broker.problems("setting"))
                                 .satisfiesExactly(
                                         ids -> assertThat(ids)
                                                 .contains("lists the nodes [1, 2], but the voters are [1, 2, 3]"),
@@ -129,9 +128,7 @@ class VoterAddressesIT {
                     .until(() -> Controllers.changes(broker.node).contains(change));
             Controllers.get(broker.node.controller().barrier());
             await().atMost(Controllers.TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(broker.wiring.disks().ofThisNode().notes())
-                                    .isEmpty());
+                    .untilAsserted(() -> assertThat(broker.problems("setting")).isEmpty());
         }
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.metadata.DefaultWal;
+import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.wal.LaneNames;
 import io.freshet.server.wal.WalSelection;
 import java.util.HashMap;
@@ -111,7 +111,7 @@ class WalSelectionTest {
 
     @Test
     void theFailoverAdviceWorksWithConfiguredLanes() {
-        String[] choices = BrokerStatus.FAILOVER_ADVICE.split("or the S3 WAL");
+        String[] choices = FailoverWarning.ADVICE.split("or the S3 WAL");
 
         assertThat(following(choices[0], "wal.lanes=block").wal().defaultLane()).isEqualTo("express");
         assertThat(following(choices[1], "wal.lanes=block").wal().defaultLane()).isEqualTo("s3");

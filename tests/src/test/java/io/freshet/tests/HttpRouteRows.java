@@ -34,6 +34,7 @@ final class HttpRouteRows {
             send("DELETE", "/api/login", "", List.of(204, 204, 204, 204)),
             get("/api/cluster", permitted(200)),
             get("/api/status", permitted(200)),
+            get("/api/status/node", permitted(200)),
             get("/api/brokers/{id}", permitted(200)).at("/api/brokers/1"),
             get("/api/console", authenticated(200)),
             get("/api/acls", permitted(200)),

@@ -2,6 +2,7 @@
 package io.freshet.broker.authentication;
 
 import io.freshet.broker.authentication.TlsUse.Defect;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -15,7 +16,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.ConfigException;
@@ -294,8 +294,11 @@ final class ListenerTls implements AutoCloseable {
         return rejection != null;
     }
 
-    List<String> problems() {
-        return Stream.concat(Optional.ofNullable(rejection).stream(), Optional.ofNullable(expiry).stream())
+    List<Problem> problems() {
+        String advice = "Install a valid certificate. See docs/guides/security.md";
+        return Stream.concat(
+                        Stream.ofNullable(rejection).map(what -> Problem.warning("renewal/" + listener, what, advice)),
+                        Stream.ofNullable(expiry).map(what -> Problem.error("certificate/" + listener, what, advice)))
                 .toList();
     }
 

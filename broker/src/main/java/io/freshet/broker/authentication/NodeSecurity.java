@@ -4,6 +4,7 @@ package io.freshet.broker.authentication;
 import io.freshet.broker.config.PeerListener;
 import io.freshet.broker.config.RenewableValues;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -13,6 +14,7 @@ import io.freshet.protocol.Caller;
 import io.freshet.protocol.KafkaRequest;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,11 +158,11 @@ public final class NodeSecurity implements AutoCloseable {
         Gauge.builder(name, value).tag("listener", tls.listener()).register(meters);
     }
 
-    /** Rejected renewals and certificates that expire soon, one message each. */
-    public List<String> problems() {
+    /** Rejected renewals and certificates that expire soon. */
+    public List<Problem> problems() {
         return opened.values().stream()
                 .flatMap(tls -> tls.problems().stream())
-                .sorted()
+                .sorted(Comparator.comparing(Problem::what))
                 .toList();
     }
 

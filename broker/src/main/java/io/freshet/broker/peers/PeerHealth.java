@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.peers;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.common.FreshetException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +31,7 @@ public final class PeerHealth {
     private final Supplier<Set<Integer>> brokers;
     private final IntFunction<CompletableFuture<Errors>> probe;
     private final Set<Integer> failedOnce = new HashSet<>();
-    private final Map<Integer, String> problems = new TreeMap<>();
+    private final Map<Integer, Problem> problems = new TreeMap<>();
 
     /**
      * @param brokers the ids of the brokers that should be reachable now
@@ -61,17 +62,18 @@ public final class PeerHealth {
                             id,
                             "cannot connect to broker " + id + " on listener " + listener + " ("
                                     + FreshetException.of(failure).getMessage()
-                                    + "). If it is running, check advertised.listeners, the network, and the listener's TLS and SASL settings");
+                                    + ")",
+                            "If it is running, check advertised.listeners, the network, and the listener's TLS and SASL settings");
                 } else if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
                     failed(
                             id,
-                            "broker " + id + " denies the requests of this broker on listener " + listener
-                                    + ". Add the brokers' principal to super.users");
+                            "broker " + id + " denies the requests of this broker on listener " + listener,
+                            "Add the brokers' principal to super.users");
                 } else if (error == Recipient.WRONG_NODE) {
                     failed(
                             id,
-                            "another node responds at the address of broker " + id + " on listener " + listener
-                                    + ". Correct that broker's advertised.listeners");
+                            "another node responds at the address of broker " + id + " on listener " + listener,
+                            "Correct that broker's advertised.listeners");
                 } else {
                     succeeded(id);
                 }
@@ -80,9 +82,9 @@ public final class PeerHealth {
     }
 
     /** A single failure is normal while a broker starts or stops. */
-    private synchronized void failed(int id, String problem) {
-        if (!failedOnce.add(id) && problems.putIfAbsent(id, problem) == null) {
-            LOG.error("Transactions, share groups and tables may fail: {}", problem);
+    private synchronized void failed(int id, String what, String advice) {
+        if (!failedOnce.add(id) && problems.putIfAbsent(id, Problem.error("peer/" + id, what, advice)) == null) {
+            LOG.error("Transactions, share groups and tables may fail: {}. {}", what, advice);
         }
     }
 
@@ -93,8 +95,8 @@ public final class PeerHealth {
         }
     }
 
-    /** One message for each broker that failed the last two probes. */
-    public synchronized List<String> problems() {
+    /** One problem for each broker that failed the last two probes. */
+    public synchronized List<Problem> problems() {
         return List.copyOf(problems.values());
     }
 }

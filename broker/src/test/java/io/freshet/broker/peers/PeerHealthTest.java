@@ -31,8 +31,10 @@ class PeerHealthTest {
         health.check();
         assertThat(health.problems())
                 .satisfiesExactly(
-                        problem -> assertThat(problem).contains("broker 2 denies", "super.users"),
-                        problem -> assertThat(problem).contains("cannot connect to broker 3", "no response"));
+                        problem -> assertThat(problem.what() + problem.advice())
+                                .contains("broker 2 denies", "super.users"),
+                        problem -> assertThat(problem.what() + problem.advice())
+                                .contains("cannot connect to broker 3", "no response"));
         assertThat(meters.get("freshet.peers.unreachable").gauge().value()).isEqualTo(2);
 
         responses.put(2, completedFuture(Errors.NONE));

@@ -116,7 +116,6 @@ final class ConsoleFeature implements Feature {
                         topics.traffic()::all,
                         topics.lags()::query,
                         status.clients(),
-                        status.problems(),
                         status.expressStores(),
                         this::payloads,
                         topics.holdsLease(),

@@ -15,16 +15,9 @@ final class NodeReports {
     /**
      * The broker as a whole.
      *
-     * @param complaints why it is not ready, a sentence each
      * @param upMs for how long its process has served
      */
-    record Status(
-            int nodeId,
-            long upMs,
-            List<String> complaints,
-            TrafficHistory.Traffic hour,
-            TrafficHistory.Traffic day,
-            Store store) {}
+    record Status(int nodeId, long upMs, TrafficHistory.Traffic hour, TrafficHistory.Traffic day, Store store) {}
 
     /**
      * How it uses storage; totals since its process started.

@@ -63,7 +63,6 @@ public final class NodeRequestHandler implements AutoCloseable {
      * @param partition looks up one of them
      * @param traffic this broker's counters for each topic
      * @param groups the groups that this broker coordinates, with their lag
-     * @param complaints the reasons why this broker is not ready
      * @param payloads decodes the records of a topic
      * @param isLeased whether this broker may currently serve records
      * @param executor runs work that is too slow for an event loop
@@ -76,7 +75,6 @@ public final class NodeRequestHandler implements AutoCloseable {
             Supplier<Collection<TopicTraffic>> traffic,
             Supplier<CompletableFuture<List<GroupLag>>> groups,
             Supplier<List<ConnectedClient>> clients,
-            Supplier<List<String>> complaints,
             Supplier<List<StoreStatus>> expressStores,
             Function<String, Payloads> payloads,
             BooleanSupplier isLeased,
@@ -128,7 +126,6 @@ public final class NodeRequestHandler implements AutoCloseable {
         return new NodeReports.Status(
                 sources.nodeId,
                 (sources.clock.nanoTime() - startedNs) / 1_000_000,
-                sources.complaints.get(),
                 history.hour(),
                 history.day(),
                 new StoreUsage(sources.meters, sources.expressStores.get()).read());

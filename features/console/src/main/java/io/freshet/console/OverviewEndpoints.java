@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.http.HttpPermissions;
 import io.freshet.broker.peers.Peers.Responses;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.console.health.ClusterHealth;
-import io.freshet.console.health.Problem;
 import io.freshet.console.health.QuorumStatus;
 import io.freshet.console.health.QuorumStatus.Quorum;
 import io.freshet.metadata.MemberState;

@@ -3,6 +3,7 @@ package io.freshet.server.admission;
 
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.broker.ownership.NewestObjects;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.broker.ownership.StoreOwnerFile;
@@ -176,11 +177,17 @@ public final class StoreAdmission {
             return;
         }
         PrometheusMeterRegistry unread = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        NodeRuntime trial =
-                new NodeRuntime(runtime.clock(), runtime.scheduler(), runtime.randomness(), unread, runtime.security());
+        NodeRuntime trial = new NodeRuntime(
+                runtime.clock(),
+                runtime.scheduler(),
+                runtime.randomness(),
+                unread,
+                runtime.security(),
+                new HealthChecks(config.nodeId(), true));
         try (OpenedParts parts = new OpenedParts()) {
             parts.add("metrics", unread::close);
-            admit(new MetadataWiring(config, trial).start(Optional.empty(), new Readiness(trial.clock()), parts));
+            admit(new MetadataWiring(config, trial)
+                    .start(Optional.empty(), new Readiness(trial.clock(), trial.health()), parts));
         }
     }
 

@@ -2,6 +2,7 @@
 package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.Problem;
 import io.freshet.metadata.MetadataNode;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -29,7 +30,7 @@ public final class AdvertisedAddresses {
     private final ServerConfig config;
     private final MetadataNode metadata;
     private volatile Set<Endpoint> misdirected = Set.of();
-    private List<String> logged = List.of();
+    private List<Problem> logged = List.of();
 
     public AdvertisedAddresses(ServerConfig config, MetadataNode metadata, MeterRegistry meters) {
         this.config = config;
@@ -43,10 +44,11 @@ public final class AdvertisedAddresses {
                 .filter(address -> !config.clientListeners().contains(address) && !requiresCertificate(address))
                 .filter(address -> IdentityProbe.reachesAnotherNode(address, metadata.clusterId(), config.nodeId()))
                 .collect(Collectors.toSet());
-        List<String> problems = problems();
+        List<Problem> problems = problems();
         problems.stream()
                 .filter(problem -> !logged.contains(problem))
-                .forEach(problem -> LOG.warn("Clients may not reach this broker: {}", problem));
+                .forEach(problem ->
+                        LOG.warn("Clients may not reach this broker: {}. {}", problem.what(), problem.advice()));
         logged = problems;
     }
 
@@ -67,8 +69,8 @@ public final class AdvertisedAddresses {
         return own == null ? List.of() : own.listeners().values();
     }
 
-    public List<String> problems() {
-        List<String> problems = new ArrayList<>();
+    public List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
         for (Endpoint address : advertised()) {
             metadata.image().cluster().brokers().values().stream()
                     .filter(other -> other.id() != config.nodeId() && !other.fenced())
@@ -78,9 +80,11 @@ public final class AdvertisedAddresses {
                     .findFirst()
                     .map(other -> "which broker " + other.id() + " advertises too")
                     .or(() -> Optional.of("where another node responds").filter(text -> misdirected.contains(address)))
-                    .ifPresent(why -> problems.add(
+                    .ifPresent(why -> problems.add(Problem.error(
+                            "address/" + address.listener(),
                             "listener " + address.listener() + " advertises " + address.host() + ":" + address.port()
-                                    + ", " + why + ". Give each broker its own address in advertised.listeners"));
+                                    + ", " + why,
+                            "Give each broker its own address in advertised.listeners")));
         }
         return problems;
     }

@@ -2,7 +2,7 @@
 package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.health.NodeReport;
 import io.freshet.objectstore.ObjectStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -93,7 +93,7 @@ public final class DiskSpace {
     }
 
     /** Omits a directory that is inside a listed one, on a disk of the same size. */
-    public List<LowDisks.Disk> low() {
+    public List<NodeReport.Disk> low() {
         List<Path> low = directories.stream()
                 .filter(directory -> space(directory).isLow())
                 .toList();
@@ -102,7 +102,7 @@ public final class DiskSpace {
                         .noneMatch(outer -> !inner.equals(outer)
                                 && inner.startsWith(outer)
                                 && space(inner).totalBytes == space(outer).totalBytes))
-                .map(directory -> new LowDisks.Disk(nodeId, directory.toString(), space(directory).freeBytes))
+                .map(directory -> new NodeReport.Disk(nodeId, directory.toString(), space(directory).freeBytes))
                 .toList();
     }
 }

@@ -3,7 +3,7 @@ package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
-import io.freshet.broker.feature.BrokerStatus;
+import io.freshet.broker.health.Problem;
 import io.freshet.metadata.MetadataNode;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
 
 /** Warns if a cluster has several brokers, but the default WAL of some of them cannot fail over. Thread-safe. */
 public final class FailoverWarning {
+    /** What to do about a WAL that cannot fail over. */
+    public static final String ADVICE =
+            "For automatic failover, use the replicated WAL (wal.lanes=replicated,s3 and wal.lane=replicated, with three or more voters and freshet.version 6) or the S3 WAL (wal.lanes=s3 and wal.lane=s3), or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
+
     private static final Logger LOG = LoggerFactory.getLogger(FailoverWarning.class);
 
     private final ServerConfig config;
@@ -31,13 +35,18 @@ public final class FailoverWarning {
             if (delta.clusterDelta() != null && !isLogged.get()) {
                 text().ifPresent(text -> {
                     isLogged.set(true);
-                    LOG.warn("{}. {}", text, BrokerStatus.FAILOVER_ADVICE);
+                    LOG.warn("{}. {}", text, ADVICE);
                 });
             }
         });
     }
 
-    public Optional<String> text() {
+    public List<Problem> problems() {
+        return text().map(text -> Problem.note("failover", "", text, ADVICE)).stream()
+                .toList();
+    }
+
+    private Optional<String> text() {
         Set<Integer> registered = metadata.image().cluster().brokers().keySet();
         if (registered.size() < 2 || config.walPathOf(config.nodeId()).isPresent()) {
             return Optional.empty();

@@ -3,6 +3,7 @@ package io.freshet.server.health;
 
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.WalSettings;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.FencingStore;
 import java.util.ArrayList;
@@ -12,8 +13,20 @@ import java.util.stream.Stream;
 
 /** Reports the stores that fail the fencing check, even while no write waits for them. Thread-safe. */
 public record FencingHealth(WalSettings settings, FencingStore main, Function<String, FencingStore> walStores) {
+    public List<Problem> problems() {
+        String advice =
+                "Use a store that supports conditional writes, and check any proxy in front of it. See docs/operations/object-store.md";
+        List<String> stopping = stopping();
+        return Stream.concat(main.problem().stream(), failures(settings.uris().all()).stream())
+                .distinct()
+                .map(what -> stopping.contains(what)
+                        ? Problem.unready("fencing", what, advice)
+                        : Problem.error("fencing", what, advice))
+                .toList();
+    }
+
     /** The failures that make the broker unready: as in {@link WalWiring#problems}, those that stop its S3 WAL or its default WAL. */
-    public List<String> problems() {
+    private List<String> stopping() {
         List<String> problems = new ArrayList<>();
         if (settings.runs(WalKeys.S3)) {
             List<String> uris = settings.urisOf(WalKeys.S3);
@@ -26,14 +39,6 @@ public record FencingHealth(WalSettings settings, FencingStore main, Function<St
             }
         }
         return problems;
-    }
-
-    /** The other failures. */
-    public List<String> warnings() {
-        List<String> problems = problems();
-        return Stream.concat(main.problem().stream(), failures(settings.uris().all()).stream())
-                .filter(failure -> !problems.contains(failure))
-                .toList();
     }
 
     private List<String> failures(List<String> uris) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.health;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.membership.Lease;
 import io.freshet.broker.partition.PartitionLog;
 import java.time.Duration;
@@ -11,11 +12,15 @@ import java.util.function.Supplier;
 /** Reports a lease that has expired. A broker that continues to serve stays ready, or a quorum outage would remove all brokers from service. */
 public record LeaseHealth(
         Lease lease, Supplier<? extends Collection<? extends PartitionLog>> partitions, Duration electionTime) {
-    static final String EXPIRED =
-            "the broker's lease has expired because the active controller does not respond to its heartbeats";
-    static final String EXTENDED =
+    static final Problem EXPIRED = Problem.unready(
+            "lease",
+            "the broker's lease has expired because the active controller does not respond to its heartbeats",
+            QuorumWatch.ADVICE);
+    static final Problem EXTENDED = Problem.error(
+            "without_quorum",
             "serving the partitions on the S3 WAL without the metadata quorum; uploads wait, and writes stop when"
-                    + " the WAL is full. Check that a majority of the voters is running and reachable";
+                    + " the WAL is full",
+            QuorumWatch.ADVICE);
 
     /** False for a broker whose partitions all need the lease. */
     public boolean isServingWithoutQuorum() {
@@ -26,13 +31,7 @@ public record LeaseHealth(
         return open.isEmpty() || open.stream().anyMatch(PartitionLog::isGuardedByFence);
     }
 
-    /** Why the broker is not ready. */
-    public List<String> problems() {
-        return lease.isExpiredFor(electionTime) && !isServingWithoutQuorum() ? List.of(EXPIRED) : List.of();
-    }
-
-    /** What does not affect readiness. */
-    public List<String> warnings() {
-        return lease.isExpiredFor(electionTime) && isServingWithoutQuorum() ? List.of(EXTENDED) : List.of();
+    public List<Problem> problems() {
+        return lease.isExpiredFor(electionTime) ? List.of(isServingWithoutQuorum() ? EXTENDED : EXPIRED) : List.of();
     }
 }

@@ -2,6 +2,7 @@
 package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.metadata.QuorumContact;
@@ -22,11 +23,19 @@ import org.jspecify.annotations.Nullable;
  * voter as soon as this one is ready. Thread-safe; never blocks.
  */
 public final class QuorumWatch {
-    public static final String NO_LEADER =
-            "no contact with a leader of the metadata quorum; check that a majority of the voters is running and reachable";
-    static final String BEHIND = "catching up with the metadata quorum's leader";
-    static final String JOINING =
-            "joining the metadata quorum: this controller is not yet a voter; do not stop another voter until it is";
+    public static final String ADVICE = "Start the voters that are not running, and check the network to the others";
+    public static final Problem NO_LEADER = Problem.unready(
+            "quorum",
+            "no contact with a leader of the metadata quorum; check that a majority of the voters is running and reachable",
+            ADVICE);
+    static final Problem BEHIND = Problem.unready(
+            "behind",
+            "catching up with the metadata quorum's leader",
+            "If this lasts, check the node's disk and network");
+    static final Problem JOINING = Problem.unready(
+            "joining",
+            "joining the metadata quorum: this controller is not yet a voter; do not stop another voter until it is",
+            "If this lasts, check the node's log");
     private static final long PERIOD_MS = 250;
 
     private final Supplier<Optional<QuorumContact>> contact;
@@ -94,7 +103,7 @@ public final class QuorumWatch {
         }
     }
 
-    public synchronized List<String> problems() {
+    public synchronized List<Problem> problems() {
         update();
         if (isRecent(reached)) {
             return isJoining.getAsBoolean() ? List.of(JOINING) : List.of();

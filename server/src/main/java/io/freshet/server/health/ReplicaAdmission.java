@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.health;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.QuorumNode;
@@ -29,7 +30,7 @@ public final class ReplicaAdmission {
     }
 
     /** A failed disk is reported by the brokers instead, because the rest of this node works. */
-    public List<String> problems() {
+    public List<Problem> problems() {
         if (wasAdmitted || replica.hasFailed() || !isCandidate()) {
             return List.of();
         }
@@ -45,8 +46,11 @@ public final class ReplicaAdmission {
         wasAdmitted = brokers.isEmpty();
         return brokers.isEmpty()
                 ? List.of()
-                : List.of("the brokers " + brokers
-                        + " do not write their WALs to this node yet; they begin after their next upload");
+                : List.of(Problem.unready(
+                        "admission",
+                        "the brokers " + brokers
+                                + " do not write their WALs to this node yet; they begin after their next upload",
+                        "Keep the other nodes running until they do. If this lasts, check the logs of those brokers"));
     }
 
     private boolean isCandidate() {

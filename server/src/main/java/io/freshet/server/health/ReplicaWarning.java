@@ -3,12 +3,13 @@ package io.freshet.server.health;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
-import io.freshet.broker.feature.BrokerStatus;
-import io.freshet.broker.feature.ReplicaShortfall;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.WalLanes;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Warns of topics that ask for more replicas than their WAL provides, unless the cluster has a single broker. Thread-safe. */
 public final class ReplicaWarning {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaWarning.class);
+    private static final int MAX_LISTED_TOPICS = 5;
 
     private final ServerConfig config;
     private final MetadataNode metadata;
@@ -60,14 +63,33 @@ public final class ReplicaWarning {
         return first != null && first.leader == config.nodeId();
     }
 
-    public List<ReplicaShortfall> all() {
+    /** Examines every partition. */
+    public List<Problem> problems() {
         MetadataImage image = metadata.image();
-        return image.topics().topicsById().values().stream()
+        return listed(image.topics().topicsById().values().stream()
                 .flatMap(topic -> shortfall(image, topic).stream())
-                .toList();
+                .toList());
     }
 
-    private Optional<ReplicaShortfall> shortfall(MetadataImage image, TopicImage topic) {
+    /** Each listed topic is a separate problem, because a user may be allowed to describe only some. Internal topics are last. */
+    static List<Problem> listed(List<Problem> all) {
+        List<Problem> problems = new ArrayList<>();
+        all.stream()
+                .sorted(Comparator.comparing((Problem found) -> Topic.isInternal(found.subject()))
+                        .thenComparing(Problem::subject))
+                .limit(MAX_LISTED_TOPICS)
+                .forEach(found -> problems.add(found.ofTopic()));
+        if (all.size() > MAX_LISTED_TOPICS) {
+            problems.add(Problem.note(
+                    "replicas",
+                    "",
+                    "In total, " + all.size() + " topics ask for more replicas than their WAL provides",
+                    "See docs/get-started/choosing-a-wal.md"));
+        }
+        return problems;
+    }
+
+    private Optional<Problem> shortfall(MetadataImage image, TopicImage topic) {
         if (image.cluster().brokers().size() < 2) {
             return Optional.empty();
         }
@@ -85,19 +107,21 @@ public final class ReplicaWarning {
             if (lane.equals(WalKeys.BLOCK)
                     && factor > 1
                     && config.walPathOf(partition.leader).isEmpty()) {
-                return Optional.of(new ReplicaShortfall(
+                return Optional.of(Problem.note(
+                        "replicas",
                         topic.name(),
                         "Topic " + topic.name() + " has replication factor " + factor
                                 + ", but the block WAL stores its most recent records on one disk",
                         WalLanes.isShared(lanes.get(0))
                                 ? "Remove wal.lane from the topic, so that it uses the broker's default WAL"
-                                : BrokerStatus.FAILOVER_ADVICE));
+                                : FailoverWarning.ADVICE));
             }
             if (lane.equals(WalKeys.EXPRESS)
                     && (factor > WalPlacement.EXPRESS_STORES || minInSync > WalPlacement.EXPRESS_QUORUM)
                     && hasReplicatedWal(partition.leader)) {
                 return Optional.of(
-                        new ReplicaShortfall(
+                        Problem.note(
+                                "replicas",
                                 topic.name(),
                                 "Topic " + topic.name() + " has replication factor " + factor
                                         + " and min.insync.replicas=" + minInSync

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.lifecycle;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.partition.Ownership;
 import io.freshet.common.ErrorKind;
@@ -10,6 +11,7 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -73,6 +75,16 @@ public final class EndOfService {
     /** Why the broker has abandoned its session, if it has. */
     public Optional<String> departure() {
         return Optional.ofNullable(departure).map(Supplier::get);
+    }
+
+    public List<Problem> problems() {
+        return departure().stream()
+                .map(
+                        why -> Problem.unready(
+                                "isolated",
+                                "this broker " + why,
+                                "Fix the cause, and the broker rejoins automatically. See docs/operations/troubleshooting.md#isolated-broker"))
+                .toList();
     }
 
     /** Ends a suspended node, so that it restarts with a new registration. */

@@ -2,6 +2,7 @@
 package io.freshet.server.lifecycle;
 
 import io.freshet.broker.authentication.NodeSecurity;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
@@ -13,4 +14,5 @@ public record NodeRuntime(
         Scheduler scheduler,
         Randomness randomness,
         PrometheusMeterRegistry meters,
-        NodeSecurity security) {}
+        NodeSecurity security,
+        HealthChecks health) {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.server.quorum;
 
-import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.health.NodeReport;
 import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers;
 import io.freshet.broker.peers.Recipient;
@@ -19,32 +19,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.EnvelopeResponse;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
- * Both sides of the query for a controller's nearly full disks and configuration faults.
+ * Both sides of the query for a voter's problems.
  *
  * @param peers empty on a node that is the only voter and has no controller listener
  */
-public record DiskQueries(QuorumNode node, Supplier<Report> own, Optional<PeerRequests> peers, Scheduler scheduler)
-        implements LowDisks {
+public record DiskQueries(
+        int nodeId, QuorumNode node, Supplier<NodeReport> own, Optional<PeerRequests> peers, Scheduler scheduler) {
     private static final String SUBJECT = "disks";
     private static final long TIMEOUT_MS = 2_000;
 
-    @Override
-    public Report ofThisNode() {
-        return own.get();
-    }
-
-    @Override
-    public CompletableFuture<Map<Integer, Report>> ofControllers() {
-        Map<Integer, Report> reports = new ConcurrentHashMap<>();
+    /** The reports of the other voters that are not active brokers. */
+    public CompletableFuture<Map<Integer, NodeReport>> ofVoters() {
+        Map<Integer, NodeReport> reports = new ConcurrentHashMap<>();
         // The response of an earlier release is not JSON. Another check reports unreachable voters.
         CompletableFuture<Boolean> done = CompletableFuture.allOf(node.voterIds().stream()
-                        .filter(id -> node.image().cluster().broker(id) == null)
+                        .filter(id -> id != nodeId
+                                && Optional.ofNullable(node.image().cluster().broker(id))
+                                        .map(BrokerRegistration::fenced)
+                                        .orElse(true))
                         .flatMap(id -> node.voter(id).stream())
                         .flatMap(voter -> peers.stream()
-                                .map(requests ->
-                                        query(requests, voter).thenAccept(report -> reports.put(voter.id(), report))))
+                                .map(requests -> query(requests, voter)
+                                        .thenAccept(report -> reports.put(voter.id(), compared(voter.id(), report)))))
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((all, error) -> true);
         Scheduler.Cancellable timeout = scheduler.schedule(TIMEOUT_MS, () -> done.complete(false));
@@ -60,10 +59,15 @@ public record DiskQueries(QuorumNode node, Supplier<Report> own, Optional<PeerRe
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
-    private CompletableFuture<Report> query(PeerRequests requests, Node voter) {
+    private CompletableFuture<NodeReport> query(PeerRequests requests, Node voter) {
         return requests.send(voter, new Recipient(node.clusterId(), voter.id()).envelope(PeerRequest.about(SUBJECT)))
-                .thenApply(response -> Peers.read((EnvelopeResponse) response, voter.id(), Report.class)
-                        .comparedWith(own.get()));
+                .thenApply(response -> Peers.read((EnvelopeResponse) response, voter.id(), NodeReport.class));
+    }
+
+    private NodeReport compared(int voterId, NodeReport report) {
+        return node.image().cluster().broker(voterId) == null
+                ? report.comparedWithBroker(voterId, own.get().hasQuotaCallback())
+                : report;
     }
 
     ByteBuffer respond(ByteBuffer query) {

@@ -5,7 +5,7 @@ import io.freshet.broker.config.ExpressKeys;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
-import io.freshet.broker.feature.BrokerStatus.WalNotice;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalPlacement;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param notice present if the broker falls back to another WAL than that default, or ignores a key
  */
-public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
+public record WalSelection(ServerConfig config, Optional<Problem> notice) {
     private static final Logger LOG = LoggerFactory.getLogger(WalSelection.class);
     private static final String SECURE_LISTENER = "Secure the controller listener";
 
@@ -120,10 +120,10 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
         String advice =
                 remedy + ", and restart the broker. To keep the " + config.wal().describe(lane) + ", set "
                         + settings(config, config.wal().lanes(), lane);
-        return new WalSelection(config, Optional.of(new WalNotice(what, advice)));
+        return new WalSelection(config, Optional.of(Problem.note("wal_selection", config.nodeId(), what, advice)));
     }
 
-    private static Optional<WalNotice> ignoredKeys(ServerConfig config) {
+    private static Optional<Problem> ignoredKeys(ServerConfig config) {
         List<String> keys = WalKeys.set(config.values(), FreshetKeys.WAL_PATH, WalKeys.WAL_TAKEOVER_PATH);
         String lane = WalKeys.BLOCK;
         if (keys.isEmpty() && !config.wal().runs(WalKeys.EXPRESS)) {
@@ -138,7 +138,7 @@ public record WalSelection(ServerConfig config, Optional<WalNotice> notice) {
                 + ", which only the " + config.wal().describe(lane) + " uses";
         String advice = "Remove " + (keys.size() == 1 ? "the key" : "the keys") + ", or set wal.lane=" + lane
                 + ". See docs/get-started/choosing-a-wal.md#configuration";
-        return Optional.of(new WalNotice(what, advice));
+        return Optional.of(Problem.note("wal_selection", config.nodeId(), what, advice));
     }
 
     /** Kafka replicates records on the inter-broker listener, so operators may have secured only that one. */

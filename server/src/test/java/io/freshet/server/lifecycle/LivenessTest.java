@@ -4,10 +4,10 @@ package io.freshet.server.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.common.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,7 +18,7 @@ class LivenessTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final SteppedTime time = new SteppedTime();
-    private final Readiness health = new Readiness(time);
+    private final Readiness health = new Readiness(time, new HealthChecks(1, true));
 
     @Test
     void waitingForTheQuorumIsNoFault() {
@@ -32,7 +32,7 @@ class LivenessTest {
 
     @Test
     void aStuckThreadFailsBothProbes() {
-        health.ready(List::of);
+        health.ready();
         health.liveness().watchThread("a thread", LIMIT, () -> 0, CompletableFuture::new);
         assertThat(health.isLive()).isTrue();
         time.advance(11_000);

@@ -2,6 +2,9 @@
 package io.freshet.console.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.freshet.command.http.HttpAuthenticationOptions;
 import io.freshet.command.http.NodeEndpoint;
 import io.freshet.command.local.AnyBrokerOptions;
@@ -9,6 +12,8 @@ import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,8 +40,13 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonNode status = NodeEndpoint.get("/api/status", broker.addresses(), authentication)
-                .as(JsonNode.class);
+        JsonNode status;
+        try {
+            status = NodeEndpoint.get("/api/status", broker.addresses(), authentication)
+                    .as(JsonNode.class);
+        } catch (FreshetException e) {
+            return ofNodes(e);
+        }
         if (!status.path("isHealthy").isBoolean()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
@@ -47,13 +57,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (isHealthy) {
             print.text("The cluster is healthy.");
         }
-        for (JsonNode problem : status.path("problems")) {
-            print.text(
-                    "%s: %s.",
-                    problem.path("level").asText().equals("bad") ? "ERROR" : "WARNING",
-                    printable(problem.path("what")));
-            print.text("  %s.", printable(problem.path("advice")));
-        }
+        printProblems(status);
         for (JsonNode group : status.path("lateGroups")) {
             String name = printable(group.path("group"));
             if (group.path("offsetsOutsideLog").asLong() > 0) {
@@ -70,6 +74,43 @@ public final class StatusCommand implements Callable<Integer> {
         }
         print.json(status);
         return isHealthy ? 0 : 1;
+    }
+
+    /** A dedicated controller, or a broker that is starting, reports only its own problems. */
+    private int ofNodes(FreshetException withoutStatus) {
+        ObjectNode status = JsonNodeFactory.instance.objectNode().put("isHealthy", false);
+        ArrayNode problems = status.putArray("problems");
+        status.putArray("lateGroups");
+        List<String> nodes = new ArrayList<>();
+        for (String address : broker.addresses()) {
+            try {
+                JsonNode node = NodeEndpoint.get("/api/status/node", List.of(address), authentication)
+                        .as(JsonNode.class);
+                nodes.add(node.path("nodeId").asText());
+                node.path("problems").forEach(problems::add);
+            } catch (FreshetException e) {
+                withoutStatus.addSuppressed(e);
+            }
+        }
+        if (nodes.isEmpty()) {
+            throw withoutStatus;
+        }
+        printProblems(status);
+        print.text(
+                "NOTE: Only node %s was checked%s. For the status of the cluster, specify a ready broker with --http.",
+                String.join(" and node ", nodes), problems.isEmpty() ? ", which has no problems" : "");
+        print.json(status);
+        return 1;
+    }
+
+    private void printProblems(JsonNode status) {
+        for (JsonNode problem : status.path("problems")) {
+            print.text(
+                    "%s: %s.",
+                    problem.path("level").asText().equals("bad") ? "ERROR" : "WARNING",
+                    printable(problem.path("what")));
+            print.text("  %s.", printable(problem.path("advice")));
+        }
     }
 
     /** A reason can quote a record. */

@@ -5,7 +5,8 @@ import io.freshet.broker.config.Secrets;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.health.HealthChecks;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
@@ -34,10 +35,8 @@ final class BrokerChecks {
             "Check the store, this broker's access to it, and the errors in its log. Do not stop a broker while the store is down: its partitions would be offline until the store returns. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair before you restart a broker";
 
     private final FeatureContext context;
-    private final Supplier<List<String>> complaints;
+    private final HealthChecks registered;
     private final Supplier<List<FailingPartition>> failing;
-    private final LowDisks disks;
-    private final Optional<BrokerStatus.WalNotice> walNotice;
     private final int id;
     private final MeterChecks meters;
     private final BusiestTopics busiest;
@@ -57,9 +56,7 @@ final class BrokerChecks {
 
     BrokerChecks(FeatureContext context, BrokerStatus status) {
         this.context = context;
-        this.complaints = status.problems();
-        this.disks = status.disks();
-        this.walNotice = status.walNotice();
+        this.registered = status.health();
         this.failing = status.failingPartitions();
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
@@ -119,7 +116,8 @@ final class BrokerChecks {
     }
 
     boolean hasComplaints() {
-        return !complaints.get().isEmpty();
+        return registered.problemsOfNode().stream()
+                .anyMatch(problem -> problem.check().equals(Problem.NODE));
     }
 
     CompletableFuture<List<Problem>> problems() {
@@ -128,16 +126,8 @@ final class BrokerChecks {
             problems.addAll(busiest.problems(
                     topicsOnReplicatedWal(), context.config().wal().runs(WalKeys.S3)));
         }
-        complaints
-                .get()
-                .forEach(complaint -> problems.add(Problem.bad(
-                        "broker",
-                        id,
-                        "Broker " + id + ": " + complaint,
-                        "Check the broker's log and see docs/operations/troubleshooting.md#what-each-failure-does")));
-        walNotice.ifPresent(notice -> problems.add(Problem.note("wal_selection", id, notice.what(), notice.advice())));
+        problems.addAll(registered.problemsOfNode());
         problems.addAll(requestProblems(id, failing.get()));
-        problems.addAll(ClusterChecks.ofNode(id, disks.ofThisNode()));
         MetricsExposure.problem(context.config(), context.endpoints().http().requiresAuthentication())
                 .ifPresent(problems::add);
         Sample last = sample;

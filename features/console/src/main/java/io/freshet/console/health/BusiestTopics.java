@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console.health;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.traffic.TopicTraffic;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,8 +2,8 @@
 package io.freshet.console.health;
 
 import io.freshet.broker.feature.BrokerStatus;
-import io.freshet.broker.feature.LowDisks;
-import io.freshet.broker.feature.ReplicaShortfall;
+import io.freshet.broker.health.NodeReport;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -34,7 +33,6 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     private static final int FLAPPING_SESSIONS = 3;
     private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(15);
     private static final long MAX_MIRROR_DELAY_MS = 10_000;
-    private static final int MAX_LISTED_TOPICS = 5;
     private static final String REPLACE_VOTER = "docs/operations/restore.md#lost-node-disk";
 
     /** The brokers that are down, unstable or cannot fail over. A drained broker may be stopped. */
@@ -106,9 +104,6 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                     "Every broker is drained or down, so no topic can be created",
                     "Cancel a drain with bin/freshet broker drain ID --cancel, or start a broker"));
         }
-        status.failoverWarning()
-                .get()
-                .ifPresent(text -> problems.add(Problem.note("failover", "", text, BrokerStatus.FAILOVER_ADVICE)));
         return problems;
     }
 
@@ -121,29 +116,6 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 .map(WalState::brokerId)
                 .distinct()
                 .toList();
-    }
-
-    List<Problem> replicas() {
-        return replicas(status.replicaShortfalls().get());
-    }
-
-    /** Each listed topic is a separate problem, because a user may be allowed to describe only some. Internal topics are last. */
-    static List<Problem> replicas(List<ReplicaShortfall> all) {
-        List<Problem> problems = new ArrayList<>();
-        all.stream()
-                .sorted(Comparator.comparing((ReplicaShortfall found) -> Topic.isInternal(found.topic()))
-                        .thenComparing(ReplicaShortfall::topic))
-                .limit(MAX_LISTED_TOPICS)
-                .forEach(found -> problems.add(Problem.note("replicas", found.topic(), found.what(), found.advice())
-                        .ofTopic()));
-        if (all.size() > MAX_LISTED_TOPICS) {
-            problems.add(Problem.note(
-                    "replicas",
-                    "",
-                    "In total, " + all.size() + " topics ask for more replicas than their WAL provides",
-                    "See docs/get-started/choosing-a-wal.md"));
-        }
-        return problems;
     }
 
     /** Reads the catalog, because a publisher has no gauges while it starts. The reason is omitted, because it can quote a record. */
@@ -171,8 +143,8 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 .ofTopic();
     }
 
-    /** @param controllers the reports of the dedicated controllers */
-    CompletableFuture<List<Problem>> quorum(CompletableFuture<Map<Integer, LowDisks.Report>> controllers) {
+    /** @param controllers the reports of the voters that are not active brokers */
+    CompletableFuture<List<Problem>> quorum(CompletableFuture<Map<Integer, NodeReport>> controllers) {
         return new QuorumStatus(status.quorum()).quorum().thenCombine(controllers, (quorum, reports) -> {
             if (quorum.leaderId() < 0) {
                 return List.of(noLeader());
@@ -185,7 +157,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     }
 
     /** The racks of the running nodes that have one. */
-    Map<Integer, String> racks(Map<Integer, LowDisks.Report> controllers) {
+    Map<Integer, String> racks(Map<Integer, NodeReport> controllers) {
         Map<Integer, String> racks = new HashMap<>();
         controllers.forEach((id, report) -> racks.put(id, report.rack()));
         metadata.image().cluster().brokers().values().stream()
@@ -226,40 +198,9 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
         return problems;
     }
 
-    static List<Problem> ofNodes(Map<Integer, LowDisks.Report> reports) {
+    static List<Problem> ofNodes(Map<Integer, NodeReport> reports) {
         return reports.entrySet().stream()
-                .flatMap(node -> ofNode(node.getKey(), node.getValue()).stream())
-                .toList();
-    }
-
-    static List<Problem> ofNode(int nodeId, LowDisks.Report report) {
-        List<Problem> problems = new ArrayList<>(disks(report.low()));
-        Optional.ofNullable(report.shortage())
-                .ifPresent(shortage -> problems.add(DiskShortages.problem(nodeId, shortage)));
-        report.faults()
-                .forEach(fault -> problems.add(Problem.bad(
-                        "configuration",
-                        nodeId,
-                        "Node " + nodeId + ": " + fault,
-                        "Correct the node's configuration, and restart it")));
-        report.notes()
-                .forEach(note -> problems.add(Problem.note(
-                        "setting",
-                        nodeId,
-                        "Node " + nodeId + ": " + note,
-                        "Restart the node after you change its configuration")));
-        return problems;
-    }
-
-    static List<Problem> disks(List<LowDisks.Disk> low) {
-        return low.stream()
-                .map(
-                        disk -> Problem.note(
-                                "disk",
-                                disk.nodeId(),
-                                "Node " + disk.nodeId() + " has only " + (disk.freeBytes() >> 20)
-                                        + " MiB free on the disk of " + disk.directory(),
-                                "Enlarge the disk or free up space, but do not delete the node's files. Writes fail when the disk is full"))
+                .flatMap(node -> node.getValue().problemsOf(node.getKey()).stream())
                 .toList();
     }
 

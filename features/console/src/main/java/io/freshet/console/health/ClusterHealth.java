@@ -3,7 +3,8 @@ package io.freshet.console.health;
 
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.feature.LowDisks;
+import io.freshet.broker.health.NodeReport;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.peers.PeerRequest;
 import io.freshet.broker.peers.Peers.Responses;
 import io.freshet.common.runtime.Clock;
@@ -50,7 +51,7 @@ public final class ClusterHealth implements AutoCloseable {
     private final BrokerChecks broker;
     private final ClusterChecks cluster;
     private final RackChecks racks;
-    private final LowDisks disks;
+    private final BrokerStatus status;
     private final String backupUrl;
     private final MultiGauge gauge;
     private final List<Cancellable> timers;
@@ -72,7 +73,7 @@ public final class ClusterHealth implements AutoCloseable {
         this.racks = new RackChecks(() -> RackChecks.Layout.of(
                 context.storage().walStores().replicas().nodes(),
                 context.metadata().manifests().wals()));
-        this.disks = status.disks();
+        this.status = status;
         this.backupUrl = context.config().kafka().getString(BackupCheck.URL_CONFIG);
         this.gauge = MultiGauge.builder("freshet.health.problem")
                 .register(context.services().meters());
@@ -138,11 +139,12 @@ public final class ClusterHealth implements AutoCloseable {
 
     private CompletableFuture<List<Problem>> check() {
         Map<Integer, Integer> led = led(context.metadata().image());
-        CompletableFuture<Map<Integer, LowDisks.Report>> controllers = disks.ofControllers();
+        CompletableFuture<Map<Integer, NodeReport>> controllers =
+                status.voters().get();
         List<CompletableFuture<List<Problem>>> parts = List.of(
                 CompletableFuture.completedFuture(cluster.brokers(led)),
                 CompletableFuture.completedFuture(cluster.tables()),
-                CompletableFuture.completedFuture(cluster.replicas()),
+                CompletableFuture.completedFuture(status.health().problemsOfCluster()),
                 ofController(cluster.quorum(controllers)),
                 controllers.thenApply(ClusterChecks::ofNodes),
                 controllers.thenApplyAsync(
@@ -220,9 +222,10 @@ public final class ClusterHealth implements AutoCloseable {
     private void publish(List<Problem> problems) {
         Map<String, Problem> present = new LinkedHashMap<>();
         problems.forEach(problem -> present.putIfAbsent(PROBLEM_KEY + problem.key(), problem));
-        gauge.register(present.values().stream()
-                .<MultiGauge.Row<?>>map(problem ->
-                        MultiGauge.Row.of(Tags.of("check", problem.check(), "subject", problem.subject()), 1))
+        gauge.register(problems.stream()
+                .map(problem -> Tags.of("check", problem.check(), "subject", problem.subject()))
+                .distinct()
+                .<MultiGauge.Row<?>>map(tags -> MultiGauge.Row.of(tags, 1))
                 .toList());
         Map<String, Event> open = new TreeMap<>();
         events.all().stream()

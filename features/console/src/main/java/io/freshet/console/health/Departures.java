@@ -2,6 +2,7 @@
 package io.freshet.console.health;
 
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.peers.PeerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

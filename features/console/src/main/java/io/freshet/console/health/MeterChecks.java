@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console.health;
 
-import static io.freshet.console.health.Problem.BAD;
-import static io.freshet.console.health.Problem.NOTE;
+import static io.freshet.broker.health.Problem.BAD;
+import static io.freshet.broker.health.Problem.NOTE;
 
+import io.freshet.broker.health.Problem;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -209,7 +210,9 @@ final class MeterChecks {
                             limit.advice.formatted(subject),
                             limit.check,
                             subject,
-                            limit.tag.equals("topic") ? subject : null));
+                            limit.tag.equals("topic") ? subject : null,
+                            "",
+                            false));
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.freshet.console.health;
 
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.Problem;
 import java.util.Optional;
 
 /** Reports metrics that reveal the names of protected topics and groups to other hosts. */

@@ -3,6 +3,7 @@ package io.freshet.console.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.traffic.TopicTraffic;
 import java.util.ArrayList;
 import java.util.List;

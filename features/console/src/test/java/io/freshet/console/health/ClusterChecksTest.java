@@ -3,13 +3,12 @@ package io.freshet.console.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.feature.ReplicaShortfall;
+import io.freshet.broker.health.Problem;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterChecksTest {
@@ -31,15 +30,6 @@ class ClusterChecksTest {
     @Test
     void aBrokerIsNotExpectedToVote() {
         assertThat(reported(List.of(1, 2), List.of(8, 9))).isEmpty();
-    }
-
-    @Test
-    void onlyAFewTopicsWithTooManyReplicasAreListed() {
-        List<Problem> problems = ClusterChecks.replicas(Stream.of("__consumer_offsets", "f", "e", "d", "c", "b", "a")
-                .map(topic -> new ReplicaShortfall(topic, "what", "advice"))
-                .toList());
-        assertThat(problems).extracting(Problem::topic).containsExactly("a", "b", "c", "d", "e", null);
-        assertThat(problems.get(5).what()).contains("7 topics");
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.freshet.console.health;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.broker.peers.PeerRequest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

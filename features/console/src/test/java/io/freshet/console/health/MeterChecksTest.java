@@ -3,6 +3,7 @@ package io.freshet.console.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.health.Problem;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

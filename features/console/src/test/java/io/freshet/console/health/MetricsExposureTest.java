@@ -4,6 +4,7 @@ package io.freshet.console.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.health.Problem;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

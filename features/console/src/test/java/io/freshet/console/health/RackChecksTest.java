@@ -3,6 +3,7 @@ package io.freshet.console.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.health.Problem;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.wal.replica.ReplicaNodes;
