@@ -369,6 +369,11 @@ public final class QuorumNode implements MetadataNode {
         return log.snapshotChunksFetched() + state.batchesRead();
     }
 
+    /** See {@link MetadataLog#slowSyncMs}. */
+    public long slowSyncMs() {
+        return log.slowSyncMs();
+    }
+
     /** What Kafka's Raft client measures, by Kafka's names; most values are numbers. */
     public List<KafkaMetric> raftMetrics() {
         return log.metrics();

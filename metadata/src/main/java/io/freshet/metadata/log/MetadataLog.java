@@ -91,6 +91,11 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return 0;
     }
 
+    /** How long a sync takes if the disk has been slow for seconds, or how long a write has been hanging; otherwise 0. From any thread. */
+    default long slowSyncMs() {
+        return 0;
+    }
+
     /** Whether another node votes, as far as this one knows, which could lead in its place. */
     default boolean hasOtherVoters() {
         return true;

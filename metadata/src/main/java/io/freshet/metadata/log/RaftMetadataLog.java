@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
@@ -32,6 +33,7 @@ import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftClient;
+import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 import org.apache.kafka.raft.ReplicaKey;
@@ -63,6 +65,9 @@ public final class RaftMetadataLog implements MetadataLog {
     private final TransferRetainingLog raftLog;
     private final LogHistory history;
     private final SnapshotResponses snapshots;
+    private final SyncWatch disk;
+    private final FollowerLatencies followers;
+    private final SlowLeader slowLeader;
     private final BrokerFetchFilter brokerFetches = new BrokerFetchFilter();
     private final KafkaRaftClient<ApiMessageAndVersion> client;
     private volatile FaultSink faultSink = fault -> {};
@@ -88,13 +93,15 @@ public final class RaftMetadataLog implements MetadataLog {
         this.environment = environment;
         LogContext context =
                 new LogContext("[metadata node=" + settings.nodeId().orElse(-1) + "] ");
+        this.disk = new SyncWatch(clock);
+        this.followers = new FollowerLatencies(clock);
+        this.slowLeader = new SlowLeader(nodeId(), disk, followers);
+        RaftLog timed = new TimedLog(environment.open(settings, time), disk, this::onSync);
         this.raftLog = new TransferRetainingLog(
-                new RereadingLog(
-                        new ControlSnapshotsLog(environment.open(settings, time), environment), this::readAgainFrom),
-                clock);
+                new RereadingLog(new ControlSnapshotsLog(timed, environment), this::readAgainFrom), clock);
         this.history = new StoredHistory(raftLog, environment);
         this.snapshots = new SnapshotResponses(environment, raftLog);
-        this.named = new LeaderHintChannel(this.channel);
+        this.named = new LeaderHintChannel(new LateCandidacyChannel(this.channel, clock, slowLeader::isUnfit));
         NetworkChannel steady =
                 new VoterChangeChannel(named, settings.ownEndpoints(channel.listenerName()), this::isVoter);
         this.client = environment.client(new RaftEnvironment.ClientParts(settings, steady, raftLog, time, context));
@@ -110,6 +117,20 @@ public final class RaftMetadataLog implements MetadataLog {
         handle(resignation, ApiKeys.END_QUORUM_EPOCH.latestVersion(), null);
     }
 
+    private void onSync(long durationNs) {
+        LeaderAndEpoch leader = client.leaderAndEpoch();
+        if (!leader.isLeader(nodeId())) {
+            slowLeader.onFollowerSync();
+        } else if (slowLeader.onLeaderSync(leader.epoch(), durationNs, voterIds())) {
+            LOG.warn(
+                    "Resigning as the active controller, because syncing the metadata log took {} ms, much longer than on"
+                            + " the other voters; check the disk of {}",
+                    TimeUnit.NANOSECONDS.toMillis(durationNs),
+                    settings.directory());
+            client.resign(leader.epoch());
+        }
+    }
+
     private void readAgainFrom(long offset) {
         ControlRecords.readAgainFrom(client, offset);
     }
@@ -120,7 +141,8 @@ public final class RaftMetadataLog implements MetadataLog {
         client.register(new Relay(listener, environment));
         client.initialize(
                 Map.of(),
-                new SanitizedElectionState(environment.votes(), nodeId(), this::isVoter),
+                new SanitizedElectionState(
+                        new ChangedElectionState(environment.votes(), disk), nodeId(), this::isVoter),
                 metrics,
                 ignored -> {});
         environment.start(this::onFault);
@@ -253,6 +275,11 @@ public final class RaftMetadataLog implements MetadataLog {
         return channel.snapshotChunksFetched();
     }
 
+    @Override
+    public long slowSyncMs() {
+        return disk.slowSyncMs();
+    }
+
     /** The client exposes the number of voters only as a metric. */
     @Override
     public boolean hasOtherVoters() {
@@ -344,19 +371,28 @@ public final class RaftMetadataLog implements MetadataLog {
         if (request instanceof FetchSnapshotRequestData fetch) {
             return snapshots.respond(fetch, fromStart -> handle(fromStart, apiVersion, listener));
         }
-        if (request instanceof FetchRequestData fetch) {
-            raftLog.onFetch(fetch);
-        }
+        return request instanceof FetchRequestData fetch
+                ? handleFetch(fetch, apiVersion, listener)
+                : handle(request, apiVersion, listener);
+    }
+
+    private CompletableFuture<ApiMessage> handleFetch(
+            FetchRequestData fetch, short apiVersion, @Nullable String listener) {
+        raftLog.onFetch(fetch);
+        int replicaId = FetchRequest.replicaId(fetch);
         // A voter that was restarted without the controller role still counts toward the majority, so it needs all
         // records.
-        if (request instanceof FetchRequestData fetch
-                && BrokerOnlyChannel.isMarked(fetch)
-                && voter(FetchRequest.replicaId(fetch)).isEmpty()) {
-            int brokerId = FetchRequest.replicaId(fetch);
-            return handle(fetch, apiVersion, listener)
-                    .thenApply(response -> brokerFetches.filter((FetchResponseData) response, brokerId));
+        if (voter(replicaId).isPresent()) {
+            followers.onFetch(replicaId);
+            return handle(fetch, apiVersion, listener).thenApply(response -> {
+                followers.onResponse(replicaId, (FetchResponseData) response);
+                return response;
+            });
         }
-        return handle(request, apiVersion, listener);
+        CompletableFuture<ApiMessage> response = handle(fetch, apiVersion, listener);
+        return BrokerOnlyChannel.isMarked(fetch)
+                ? response.thenApply(all -> brokerFetches.filter((FetchResponseData) all, replicaId))
+                : response;
     }
 
     private CompletableFuture<ApiMessage> handle(ApiMessage request, short apiVersion, @Nullable String listener) {

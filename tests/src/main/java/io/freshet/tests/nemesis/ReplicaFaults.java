@@ -157,7 +157,7 @@ final class ReplicaFaults implements WalFaults {
         WalDisk disk = disk(id);
         boolean isAlone = !aloneNext.add(kind) && aloneNext.remove(kind);
         List<Integer> killed = isAlone ? List.of() : List.of(nodes.get(1));
-        Duration delay = Duration.ofMillis(List.of(200, 3000, 30_000).get(random.nextInt(3)));
+        Duration delay = Duration.ofMillis(List.of(200, 700, 3000, 30_000).get(random.nextInt(4)));
         boolean isRunning = isAlone || random.nextInt(3) == 0;
         return switch (kind) {
             case DISK_FULL -> whileRunning("full", id, killed, disk::fill, disk::free);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.ServerProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.io.IOException;
@@ -114,16 +115,17 @@ final class WalDisk {
         }
     }
 
-    /** Delays each sync of the replica's thread. Unlike a frozen file system, this cannot outlive an interrupted run. */
+    /** Delays each sync of the replica's thread and of the Raft thread. Unlike a frozen file system, this cannot outlive an interrupted run. */
     void slowDown(Duration delay) throws IOException, InterruptedException {
-        String threads = PrivateNetwork.sh(
-                "grep -ls ^freshet-wal-rep /proc/" + node.pid() + "/task/*/comm | cut -d/ -f5 | paste -sd,");
+        FaultErrors.LOST_STORE.allowWith(FaultErrors.STALLED_METADATA);
+        String threads = PrivateNetwork.sh("grep -ls -e ^freshet-wal-rep -e ^freshet-raft-io /proc/" + node.pid()
+                + "/task/*/comm | cut -d/ -f5 | paste -sd,");
         tracer = new ProcessBuilder(
                         "strace",
                         "-p",
                         threads.strip(),
-                        "--trace=fdatasync",
-                        "--inject=fdatasync:delay_enter=" + delay.toMillis() + "ms")
+                        "--trace=fsync,fdatasync",
+                        "--inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms")
                 .redirectErrorStream(true)
                 .redirectOutput(node.directory().resolve("strace.log").toFile())
                 .start();

@@ -33,6 +33,10 @@ public enum FaultErrors {
         Incidents.allowOnly(regex);
     }
 
+    public void allowWith(FaultErrors other) {
+        Incidents.allowOnly(regex, other.regex);
+    }
+
     public static void end() {
         Incidents.allowOnly();
     }

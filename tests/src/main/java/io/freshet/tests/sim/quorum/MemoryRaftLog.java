@@ -39,6 +39,7 @@ final class MemoryRaftLog implements RaftLog {
     private long flushedEnd;
     private long highWatermark;
     private boolean isDead;
+    private Runnable awaitSync = () -> {};
 
     private record Stored(long lastOffset, int epoch, byte[] bytes) {}
 
@@ -66,8 +67,9 @@ final class MemoryRaftLog implements RaftLog {
         flushedEnd = end;
     }
 
-    /** Another process opens it. */
-    void open() {
+    /** Another process opens it, and spends the time of each sync in {@code sync}. */
+    void open(Runnable sync) {
+        awaitSync = sync;
         isDead = false;
         flushedEnd = end;
         highWatermark = start;
@@ -249,6 +251,7 @@ final class MemoryRaftLog implements RaftLog {
 
     @Override
     public void flush(boolean forceFlushActiveSegment) {
+        awaitSync.run();
         requireAlive();
         if (flushes) {
             flushedEnd = end;

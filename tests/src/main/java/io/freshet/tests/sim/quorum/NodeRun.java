@@ -54,7 +54,7 @@ public final class NodeRun {
         process.setClockRate(1 + world.swarm.clockDrift * (2 * random.nextDouble() - 1));
         this.threads = new SimThreads(process, random.fork());
         this.environment =
-                new SimRaftEnvironment(process, random.fork(), node.disk(), world.swarm.cleaning, this::noteLeading);
+                new SimRaftEnvironment(process, random.fork(), node, world.swarm.cleaning, this::noteLeading);
         RaftLogSettings settings = new RaftLogSettings(
                 Path.of("simulated"),
                 QuorumWorld.CLUSTER_ID,

@@ -24,6 +24,9 @@ final class QuorumChaos {
         world.process.after(TICK_MS, "chaos", this::tick);
         world.voterChanges.start();
         world.alarms.start();
+        if (world.hasSlowDisks) {
+            world.slowDisks.start();
+        }
     }
 
     /** Nothing bad happens from now on, and what is down comes up again; but in some runs one broker is gone for good. */

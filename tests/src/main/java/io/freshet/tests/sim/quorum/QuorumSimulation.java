@@ -17,6 +17,7 @@ public final class QuorumSimulation {
             if (seed % 2 == 0 && sabotage.equals(QuorumSabotage.NONE)) {
                 world.useBrokerOnlyNodes(states);
             }
+            world.hasSlowDisks = Math.floorMod(seed, 7) < 2 && sabotage.equals(QuorumSabotage.NONE);
             return new Course(world, new ThinWorkload(world)).run(seed, trace);
         } finally {
             states.takeAllBack();

@@ -36,6 +36,7 @@ public final class QuorumWorld {
     public final SimNetwork network;
     final VoterChanges voterChanges;
     final Alarms alarms;
+    final SlowDisks slowDisks;
     public final QuorumLedger ledger;
     public final SharedWals wals = new SharedWals();
     public final List<SimNode> nodes = new ArrayList<>();
@@ -55,6 +56,7 @@ public final class QuorumWorld {
     public int racks = 2;
 
     boolean hasBrokerOnlyNodes;
+    boolean hasSlowDisks;
 
     private int processes;
 
@@ -81,6 +83,7 @@ public final class QuorumWorld {
         build(states);
         this.voterChanges = new VoterChanges(this, seed);
         this.alarms = new Alarms(this, seed);
+        this.slowDisks = new SlowDisks(this, seed);
     }
 
     /** Three or five voters that are brokers too, or some brokers beside them. */

@@ -18,6 +18,7 @@ public final class SimNode {
     private @Nullable NodeRun run;
     private boolean isGone;
     private boolean isAway;
+    private long syncMs;
 
     public SimNode(QuorumWorld world, int id, Uuid directoryId, boolean isVoter, boolean isBroker, NodeDisk disk) {
         this.world = world;
@@ -47,6 +48,15 @@ public final class SimNode {
 
     public NodeDisk disk() {
         return disk;
+    }
+
+    /** How long each sync of the metadata log's disk takes from now on. */
+    public void setSyncMs(long ms) {
+        syncMs = ms;
+    }
+
+    long syncMs() {
+        return syncMs;
     }
 
     /** The tables of the state that its next process finds. */

@@ -7,11 +7,13 @@ import io.freshet.metadata.log.RaftLogSettings;
 import io.freshet.metadata.log.SnapshotSource;
 import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.SimRandom;
+import io.freshet.tests.sim.SimTime;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.utils.Time;
@@ -29,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 /** Raft's client in one simulated process: it is polled when its wait would end, or when something comes. */
 final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
     private static final long LONGEST_WAIT_MS = 5_000;
+    private static final long SYNC_STEP_MS = 5;
 
     private final SimProcess process;
     private final SimRandom random;
+    private final SimNode node;
     private final NodeDisk disk;
     private final double cleaning;
     private final Runnable onPolled;
@@ -40,16 +44,18 @@ final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
     private @Nullable FaultHandler onFault;
     private @Nullable Cancellable next;
     private long nextAtNanos;
+    private boolean isPolling;
     private boolean isOver;
 
     /**
      * @param cleaning how often the log deletes the records that its latest snapshot covers
      * @param onPolled called after each poll
      */
-    SimRaftEnvironment(SimProcess process, SimRandom random, NodeDisk disk, double cleaning, Runnable onPolled) {
+    SimRaftEnvironment(SimProcess process, SimRandom random, SimNode node, double cleaning, Runnable onPolled) {
         this.process = process;
         this.random = random;
-        this.disk = disk;
+        this.node = node;
+        this.disk = node.disk();
         this.cleaning = cleaning;
         this.onPolled = onPolled;
     }
@@ -60,7 +66,7 @@ final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
 
     @Override
     public RaftLog open(RaftLogSettings settings, Time time) {
-        disk.log().open();
+        disk.log().open(this::awaitSync);
         return disk.log();
     }
 
@@ -74,13 +80,30 @@ final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
 
     @Override
     public QuorumStateStore votes() {
-        return disk.votes();
+        return disk.votes().open(this::awaitSync);
     }
 
     @Override
     public void start(FaultHandler faults) {
         onFault = faults;
         wake();
+    }
+
+    /**
+     * Blocks the poll, while everything else runs inside this call. If another node begins a sync meanwhile, this one cannot end before it.
+     */
+    private void awaitSync() {
+        if (!isPolling || node.syncMs() == 0) {
+            return;
+        }
+        SimTime time = process.time();
+        long beganMs = time.nowMs();
+        while (!process.isDead() && (process.isPaused() || time.nowMs() - beganMs < node.syncMs())) {
+            time.runUntilMs(time.nowMs() + SYNC_STEP_MS);
+        }
+        if (process.isDead()) {
+            throw new KafkaException("The process ended during a sync");
+        }
     }
 
     private void wake() {
@@ -104,9 +127,11 @@ final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
 
     private void poll() {
         next = null;
-        if (isOver) {
+        if (isOver || isPolling) {
             return;
         }
+        isPolling = true;
+        long beganNanos = process.time().nowNanos();
         try {
             if (random.chance(cleaning)) {
                 disk.log().maybeClean();
@@ -114,11 +139,15 @@ final class SimRaftEnvironment implements RaftEnvironment, ExpirationService {
             client().poll();
         } catch (RuntimeException | AssertionError e) {
             isOver = true;
-            Objects.requireNonNull(onFault).handleFault("a simulated poll failed", e);
+            if (!process.isDead()) {
+                Objects.requireNonNull(onFault).handleFault("a simulated poll failed", e);
+            }
             return;
+        } finally {
+            isPolling = false;
         }
         onPolled.run();
-        if (queue.tookMessage() || !queue.isEmpty()) {
+        if (queue.tookMessage() || !queue.isEmpty() || process.time().nowNanos() != beganNanos) {
             pollWithin(random.between(5_000, 50_000));
         } else {
             long waitMs = Math.max(1, Math.min(LONGEST_WAIT_MS, queue.lastTimeoutMs()));

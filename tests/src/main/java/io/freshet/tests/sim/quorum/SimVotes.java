@@ -11,6 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** The votes on one disk: durable when they are written. */
 final class SimVotes implements QuorumStateStore {
     private @Nullable ElectionState written;
+    private Runnable awaitSync = () -> {};
+
+    /** A process opens them, and spends the time of each sync in {@code sync}. */
+    SimVotes open(Runnable sync) {
+        awaitSync = sync;
+        return this;
+    }
 
     /** The disk is found as if nothing had ever been written. */
     void forget() {
@@ -24,8 +31,10 @@ final class SimVotes implements QuorumStateStore {
 
     @Override
     public void writeElectionState(ElectionState latest, KRaftVersion version) {
+        awaitSync.run(); // the new file
         // As in a file of this version: static voters are not written.
         written = ElectionState.fromQuorumStateData(latest.toQuorumStateData(version.quorumStateVersion()));
+        awaitSync.run(); // its directory
     }
 
     @Override

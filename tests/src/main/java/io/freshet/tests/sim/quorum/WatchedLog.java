@@ -105,6 +105,11 @@ class WatchedLog implements MetadataLog {
     }
 
     @Override
+    public long slowSyncMs() {
+        return real.slowSyncMs();
+    }
+
+    @Override
     public LeaderAndEpoch leaderAndEpoch() {
         return real.leaderAndEpoch();
     }

@@ -80,6 +80,7 @@ class QuorumSimulationTest {
                         "message is lost",
                         "request arrives twice",
                         "command is not answered in time",
+                        "metadata disk is slow",
                         "wall clock jumps",
                         "tables are lost",
                         "record is omitted for a broker",
