@@ -93,6 +93,9 @@ public final class FreshetVersion {
     /** WAL replicas on brokers that are not voters, replicas that announce their shutdown, and third copies on demand. */
     public static final short BROKER_REPLICAS = TAGGED_FIELDS;
 
+    /** Nodes keep copies of the checkpoints of partitions. */
+    public static final short CHECKPOINT_COPIES = TAGGED_FIELDS;
+
     /** {@code wal.lane=replicated} on topics, for which earlier releases would use the broker's default WAL. */
     public static final short REPLICATED_NAME = TAGGED_FIELDS;
 

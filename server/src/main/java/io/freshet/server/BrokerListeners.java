@@ -35,6 +35,7 @@ final class BrokerListeners implements AutoCloseable {
                 new Recipient(node.clusterId(), nodeId),
                 () -> ControllerListener.features(node),
                 metadata.replica(),
+                metadata.checkpoints(),
                 metadata.permissions(),
                 clients));
     }

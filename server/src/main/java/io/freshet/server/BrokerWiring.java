@@ -71,6 +71,7 @@ import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.LastUpload;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.quorum.NodeCheckpoints;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.server.quorum.QuorumReads;
 import io.freshet.server.quorum.QuorumWalRegistry;
@@ -82,6 +83,7 @@ import io.freshet.server.wal.LaneSettlement;
 import io.freshet.server.wal.WalDevices;
 import io.freshet.server.wal.WalSelection;
 import io.freshet.storage.StreamStorage;
+import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.express.WalStoreOwner;
@@ -364,12 +366,24 @@ final class BrokerWiring {
                 wal.lanes(walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
                 takeover.sealedWals(),
                 manifests,
+                checkpointNodes(quorum),
                 brokerEpoch,
                 opened);
         takeover.start(brokerEpoch, walDevices, opened);
         new SweepWiring(config, runtime).start(quorum.walStores, quorum.node, opened);
         opened.add("last upload", () -> lastUpload.await(streams, registration.membership.lease(), runtime.clock()));
         return streams;
+    }
+
+    private Optional<CheckpointNodes> checkpointNodes(Quorum quorum) {
+        return config.wal().isReplicated()
+                ? Optional.of(new NodeCheckpoints(
+                        config.nodeId(),
+                        quorum.node,
+                        quorum.mark.storeId(),
+                        quorum.walStores.replicas(),
+                        quorum.wiring.checkpoints()))
+                : Optional.empty();
     }
 
     /** Leases are granted by the controller, whose session timeout may exceed the one in this broker's configuration. */

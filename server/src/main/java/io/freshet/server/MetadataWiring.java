@@ -65,6 +65,7 @@ import io.freshet.server.quorum.DiskQueries;
 import io.freshet.server.quorum.FormerController;
 import io.freshet.server.quorum.NodeReplicas;
 import io.freshet.server.quorum.VoterLocator;
+import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.LocalReplica;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -116,6 +117,7 @@ public final class MetadataWiring {
     private final ConfigFaults faults = new ConfigFaults();
 
     private volatile @Nullable LocalReplica replica;
+    private volatile @Nullable CheckpointHolder checkpoints;
     private @Nullable LeaderForwarder leader;
     private @Nullable Scheduler heartbeats;
     private @Nullable DiskQueries disks;
@@ -224,10 +226,11 @@ public final class MetadataWiring {
                         .forEach(LOG::warn));
         LocalReplica local = ReplicaWiring.start(config, runtime, node, rejoins, opened);
         replica = local;
+        checkpoints = CheckpointWiring.start(config, runtime, node, opened);
         listener.ifPresent(bound -> {
             users.follow(() -> node.image().scram());
             node.addListener(tokens);
-            bound.serve(node, brokerConfigs, forward, permissions.ofController(), local, disks());
+            bound.serve(node, brokerConfigs, forward, permissions.ofController(), local, checkpoints(), disks());
         });
         if (quorum.isController()) {
             opened.add("controller registration", registering(node)).register();
@@ -280,6 +283,10 @@ public final class MetadataWiring {
 
     DiskQueries disks() {
         return Objects.requireNonNull(disks, "the metadata node is not started");
+    }
+
+    CheckpointHolder checkpoints() {
+        return Objects.requireNonNull(checkpoints, "the metadata node is not started");
     }
 
     LocalReplica replica() {

@@ -28,6 +28,7 @@ import io.freshet.storage.cache.BlockCacheConfig;
 import io.freshet.storage.cache.DiskTier;
 import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.cache.LocalTierFile;
+import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.read.CatchUpThrottle;
 import io.freshet.storage.read.ObjectSegmentReader;
 import io.freshet.wal.s3.SealedWals;
@@ -188,6 +189,7 @@ public final class StorageWiring {
             List<StorageParts.Lane> lanes,
             SealedWals sealedWals,
             StreamMetadata metadata,
+            Optional<CheckpointNodes> checkpoints,
             long brokerEpoch,
             OpenedParts opened) {
         var kafka = config.kafka();
@@ -232,7 +234,7 @@ public final class StorageWiring {
                 runtime.meters(),
                 config.nodeId(),
                 brokerEpoch);
-        return opened.add("streams", StreamStorage.open(storageConfig(), parts));
+        return opened.add("streams", StreamStorage.open(storageConfig(), parts, checkpoints));
     }
 
     /** What the front end has counted in one of its histograms. */

@@ -63,6 +63,9 @@ public record SegmentCheckpoint(
             return checkpoint();
         }
 
+        /** A result of {@link #checkpoint()} is about to be uploaded in this object. Must not block. */
+        default void uploading(SegmentCheckpoint checkpoint, long objectId) {}
+
         /**
          * The first offset of the oldest transaction that was open at {@code checkpoint}, or its end offset if none was. It is
          * negative if the checkpoint does not record that. Any thread may call it.

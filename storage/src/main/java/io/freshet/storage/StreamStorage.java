@@ -6,6 +6,8 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.stream.LeaderEras;
 import io.freshet.common.stream.StreamState;
+import io.freshet.storage.checkpoint.CheckpointCopies;
+import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.storage.reclaim.ObjectReaper;
 import io.freshet.storage.reclaim.OrphanSweeper;
@@ -52,6 +54,7 @@ public final class StreamStorage implements AutoCloseable {
     private final Backpressure backpressure;
     private final Uploader uploader;
     private final SealedTails sealed;
+    private final Optional<CheckpointCopies> copies;
     private final StreamOpener opener;
     private final ObjectReaper reaper;
     private final OrphanSweeper sweeper;
@@ -60,7 +63,12 @@ public final class StreamStorage implements AutoCloseable {
     private volatile boolean closed;
 
     private StreamStorage(
-            StorageConfig config, StorageParts parts, StreamTails tails, TailMemory memory, WalLanes lanes) {
+            StorageConfig config,
+            StorageParts parts,
+            StreamTails tails,
+            TailMemory memory,
+            WalLanes lanes,
+            Optional<CheckpointNodes> nodes) {
         this.parts = parts;
         this.tails = tails;
         this.lanes = lanes;
@@ -73,6 +81,7 @@ public final class StreamStorage implements AutoCloseable {
                 parts.meters(),
                 this::uploadInBackground,
                 parts.metadata()::nameOf);
+        this.copies = nodes.map(holders -> new CheckpointCopies(parts, tails, holders));
         this.opener = new StreamOpener(new StreamParts(
                 parts.metadata(),
                 parts.segmentReader(),
@@ -83,6 +92,7 @@ public final class StreamStorage implements AutoCloseable {
                 uploader,
                 sealed,
                 new TrimCheckpoints(parts),
+                copies,
                 new StreamMeters(parts.meters()),
                 new TrimPacing()));
         this.reaper = new ObjectReaper(config, parts);
@@ -100,6 +110,11 @@ public final class StreamStorage implements AutoCloseable {
      * Fails with INVALID if the lanes could hold more than the tail cache.
      */
     public static StreamStorage open(StorageConfig config, StorageParts parts) {
+        return open(config, parts, Optional.empty());
+    }
+
+    /** @param nodes keep copies of the checkpoints, so that streams can open while the object store is unavailable */
+    public static StreamStorage open(StorageConfig config, StorageParts parts, Optional<CheckpointNodes> nodes) {
         TailMemory memory = new TailMemory(config.tailCacheBytes());
         StreamTails tails = new StreamTails();
         TailRecovery recovery = new TailRecovery(
@@ -126,7 +141,7 @@ public final class StreamStorage implements AutoCloseable {
                 recovery.rejectedRecords());
         parts.meters().counter("freshet.storage.recovery.records").increment(recovery.keptRecords());
         parts.meters().counter("freshet.storage.recovery.rejected").increment(recovery.rejectedRecords());
-        return new StreamStorage(config, parts, tails, memory, lanes);
+        return new StreamStorage(config, parts, tails, memory, lanes, nodes);
     }
 
     private void registerGauges(MeterRegistry meters, TailMemory memory) {
@@ -305,6 +320,7 @@ public final class StreamStorage implements AutoCloseable {
         housekeeping.cancel();
         healing.forEach(LaneRepair::close);
         sealed.close();
+        copies.ifPresent(CheckpointCopies::close);
         reaper.close();
         sweeper.close();
         uploader.close();

@@ -9,6 +9,7 @@ import io.freshet.storage.fake.TestOwner;
 import io.freshet.storage.fake.WholeObjectReader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,41 @@ class AbortedSearchTest extends OneBrokersStorage implements SegmentCheckpoint.S
         assertThat(trailersRead(List.of(transaction))).isEqualTo(1031 - 1024);
     }
 
+    @Test
+    void readsNoTrailerForRecordsInTheTail() {
+        upload(20, 0);
+        AbortedTransaction transaction = abortFirstTransaction();
+        upload(5, NONE_OPEN);
+
+        assertThat(trailersReadFromTail(List.of(transaction))).isZero();
+        assertThat(owner.log().abortedTransactions(transaction.lastOffset() + 1, owner.endOffset()))
+                .isCompletedWithValue(List.of());
+    }
+
+    @Test
+    void readsTheTrailersOfAnEarlierOwnershipAlthoughTheTailHasItsRecords() {
+        upload(2, 0);
+        AbortedTransaction transaction = abortFirstTransaction();
+        int leaderEpoch = fixture.metadata.moveStream(1, StorageFixture.BROKER_ID);
+        StreamLog reopened = fixture.sim.await(fixture.storage().open(1, leaderEpoch, this));
+
+        assertThat(fixture.sim.await(reopened.abortedTransactions(0, 1))).containsExactly(transaction);
+    }
+
+    @Test
+    void readsTheTrailersOfTransactionsThatExceedTheMemoryLimit() {
+        upload(1, 0);
+        AbortedTransaction transaction = abortFirstTransaction();
+        long firstOffset = owner.endOffset();
+        owner.append(5000, 0);
+        aborted = LongStream.range(firstOffset, firstOffset + 5000)
+                .mapToObj(offset -> new AbortedTransaction(8, offset, offset, offset + 1))
+                .toList();
+        upload(1, NONE_OPEN);
+
+        assertThat(trailersReadFromTail(List.of(transaction))).isEqualTo(2);
+    }
+
     private AbortedTransaction abortFirstTransaction() {
         long marker = owner.endOffset();
         AbortedTransaction transaction = new AbortedTransaction(7, 0, marker, marker + 1);
@@ -87,6 +123,11 @@ class AbortedSearchTest extends OneBrokersStorage implements SegmentCheckpoint.S
     }
 
     private int trailersRead(List<AbortedTransaction> expected) {
+        owner.log().segmentsReplaced(owner.endOffset());
+        return trailersReadFromTail(expected);
+    }
+
+    private int trailersReadFromTail(List<AbortedTransaction> expected) {
         WholeObjectReader reader = (WholeObjectReader) fixture.reader;
         int before = reader.checkpointReads();
         assertThat(fixture.sim.await(owner.log().abortedTransactions(0, 1))).isEqualTo(expected);

@@ -6,6 +6,9 @@ package io.freshet.common.stream;
  * with bit 52 set, so that both WALs of a registration have their own keys, seals and rows. The result is still exact in JSON.
  */
 public final class WalEpochs {
+    /** A restore of the quorum skips this many offsets of the metadata log, and thus as many broker epochs. */
+    public static final long SKIPPED_BY_RESTORE = 1L << 32;
+
     private static final long EXPRESS = 1L << 52;
 
     private WalEpochs() {}

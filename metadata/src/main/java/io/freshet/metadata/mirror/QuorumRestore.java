@@ -4,6 +4,7 @@ package io.freshet.metadata.mirror;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.control.RestoreRecords;
 import io.freshet.metadata.mirror.MirrorObject.Header;
@@ -32,7 +33,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  */
 public final class QuorumRestore {
     /** The length of the fence. */
-    public static final long SKIPPED_OFFSETS = 1L << 32;
+    public static final long SKIPPED_OFFSETS = WalEpochs.SKIPPED_BY_RESTORE;
 
     private static final int SKIPPED_EPOCHS = 100_000;
 

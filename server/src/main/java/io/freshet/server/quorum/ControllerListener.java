@@ -25,6 +25,7 @@ import io.freshet.protocol.Listener;
 import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.StartGate;
+import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.Replica;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
@@ -93,12 +94,13 @@ public final class ControllerListener implements AutoCloseable {
             LeaderForwarder leader,
             Permissions permissions,
             Replica replica,
+            CheckpointHolder checkpoints,
             DiskQueries disks) {
         ApiRouter router = new ApiRouter(permissions, AuthorizationChecks::ofController);
         AuthenticationApis.registerAuthentication(router);
         ControlApis.registerForControllers(router, configs, node, permissions);
         new RaftApis(node).register(router);
-        envelopes(node, replica, disks).register(router);
+        envelopes(node, replica, checkpoints, disks).register(router);
         router.wrap(ApiKeys.ENVELOPE, new Recipient(node.clusterId(), config.nodeId())::guard);
         router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, permissions));
         router.register(
@@ -112,9 +114,10 @@ public final class ControllerListener implements AutoCloseable {
         gate.open(router);
     }
 
-    private EnvelopeApi envelopes(QuorumNode node, Replica replica, DiskQueries disks) {
+    private EnvelopeApi envelopes(QuorumNode node, Replica replica, CheckpointHolder checkpoints, DiskQueries disks) {
         HeartbeatConnections commands = new HeartbeatConnections(node);
-        ReplicaProtocol.Service slots = new ReplicaProtocol.Service(node.clusterId(), config.nodeId(), replica);
+        ReplicaProtocol.Service slots =
+                new ReplicaProtocol.Service(node.clusterId(), config.nodeId(), replica, checkpoints);
         return new EnvelopeApi((request, data) -> {
             EnvelopeRequest envelope = (EnvelopeRequest) request.body();
             if (EnvelopeProtocol.BROKER_QUERY.matches(envelope)) {

@@ -13,6 +13,7 @@ import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.server.lifecycle.StartGate;
+import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.Replica;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -31,11 +32,13 @@ public final class ReplicaGate implements RequestHandler {
             Recipient self,
             Supplier<FinalizedFeatures> features,
             Replica replica,
+            CheckpointHolder checkpoints,
             Permissions permissions,
             StartGate clients) {
         this.clients = clients;
         this.slots = new ApiRouter(permissions, AuthorizationChecks::ofBroker);
-        ReplicaProtocol.Service service = new ReplicaProtocol.Service(self.clusterId(), self.nodeId(), replica);
+        ReplicaProtocol.Service service =
+                new ReplicaProtocol.Service(self.clusterId(), self.nodeId(), replica, checkpoints);
         new EnvelopeApi((request, data) -> service.serve(request)).register(slots);
         ApiRouter advertised = new ApiRouter(Permissions.ALL, api -> AuthorizationCheck.OPEN);
         ApiKeys.brokerApis().stream()

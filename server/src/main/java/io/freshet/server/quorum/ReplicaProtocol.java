@@ -9,6 +9,7 @@ import io.freshet.rpc.EnvelopeProtocol;
 import io.freshet.rpc.ErrorCodes;
 import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
+import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.Replica;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class ReplicaProtocol {
             return call(reads, List.of(request(READ, wal).writeLong(slot).written()), in -> in.readRaw(in.remaining()));
         }
 
-        private WireWriter request(byte type) {
+        WireWriter request(byte type) {
             return header(type, clusterId, nodeId);
         }
 
@@ -97,7 +98,7 @@ final class ReplicaProtocol {
                     .writeString(wal.mark());
         }
 
-        private static <T> CompletableFuture<T> call(
+        static <T> CompletableFuture<T> call(
                 Connection connection, List<ByteBuffer> request, Function<WireReader, T> decoder) {
             return connection.send(request).thenApply(response -> decoder.apply(result(response)));
         }
@@ -113,7 +114,7 @@ final class ReplicaProtocol {
     }
 
     /** Serves the replica of this node. */
-    record Service(String clusterId, int nodeId, Replica replica) {
+    record Service(String clusterId, int nodeId, Replica replica, CheckpointHolder checkpoints) {
         /** Handles an authorized envelope of this protocol. Slots take neither the memory nor the threads of other requests. */
         CompletableFuture<ByteBuffer> serve(KafkaRequest request) {
             request.markAsBulk(MAX_MESSAGE_BYTES);
@@ -149,6 +150,8 @@ final class ReplicaProtocol {
                     replica.list(key(in), in.readBoolean())
                             .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))
                                     .writeMap(contents.sizes(), WireWriter::writeUnsigned, WireWriter::writeUnsigned));
+                case CheckpointProtocol.PUT, CheckpointProtocol.GET ->
+                    CheckpointProtocol.serve(type, in, out, checkpoints);
                 case READ -> replica.read(key(in), in.readLong()).thenApply(bytes -> out.writeRaw(List.of(bytes)));
                 case GREETING -> CompletableFuture.completedFuture(out);
                 default -> throw in.damaged("has the unknown type " + type);

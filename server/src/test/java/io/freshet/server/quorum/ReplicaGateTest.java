@@ -24,6 +24,7 @@ import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.KafkaServers;
 import io.freshet.protocol.Listener;
 import io.freshet.server.lifecycle.StartGate;
+import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.Replica;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.DataInputStream;
@@ -58,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica on an inter-broker listener whose limits for clients are tiny. */
-class ReplicaGateTest implements Replica, Permissions {
+class ReplicaGateTest implements Replica, CheckpointHolder, Permissions {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String HOST = "127.0.0.1";
     private static final String LISTENER = "INTERNAL";
@@ -184,6 +185,20 @@ class ReplicaGateTest implements Replica, Permissions {
     }
 
     @Test
+    void carriesCheckpointsThatExceedTheLimitsOfClients() {
+        Started started = start("PLAINTEXT");
+        CheckpointHolder holder = new CheckpointProtocol.Client(
+                (ReplicaProtocol.Client) started.connections.to(4, HOST, started.port, false));
+
+        assertThat(holder.put(ByteBuffer.allocate(4 * MAX_CLIENT_BYTES)).thenApply(ByteBuffer::getInt))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(4 * MAX_CLIENT_BYTES);
+        assertThat(holder.get(ByteBuffer.allocate(8).putLong(0, 17)).thenApply(ByteBuffer::getLong))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(17L);
+    }
+
+    @Test
     void unusedConnectionsAreClosed() {
         Started started = start("PLAINTEXT");
         Replica first = started.connections.to(4, HOST, started.port, false);
@@ -227,7 +242,8 @@ class ReplicaGateTest implements Replica, Permissions {
                         defaults.withLimits(defaults.limits()
                                 .withMaxFrameBytes(MAX_CLIENT_BYTES)
                                 .withRequestMemoryBytes(1)),
-                        new ReplicaGate(new Recipient("cluster", 4), FinalizedFeatures::unknown, this, this, clients),
+                        new ReplicaGate(
+                                new Recipient("cluster", 4), FinalizedFeatures::unknown, this, this, this, clients),
                         EnabledApis.stableWithEnvelopes(),
                         meters,
                         clock));
@@ -284,6 +300,16 @@ class ReplicaGateTest implements Replica, Permissions {
     @Override
     public CompletableFuture<ByteBuffer> read(Key wal, long slot) {
         return CompletableFuture.completedFuture(ByteBuffer.allocate(1));
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> put(ByteBuffer frames) {
+        return CompletableFuture.completedFuture(ByteBuffer.allocate(4).putInt(0, frames.remaining()));
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> get(ByteBuffer ends) {
+        return CompletableFuture.completedFuture(ends);
     }
 
     @Override

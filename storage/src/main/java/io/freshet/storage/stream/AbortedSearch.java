@@ -3,9 +3,9 @@ package io.freshet.storage.stream;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
-import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.read.SegmentReader;
@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /**
  * Finds the aborted transactions of committed segments. A segment lists the transactions whose marker it contains, so the search
  * continues after the requested range until all transactions that began in or before the range have ended. Without transactions,
- * it reads only the trailers of the range itself. Thread-safe.
+ * it reads only the trailers of the range itself, and for records in the tail it reads none. Thread-safe.
  */
 final class AbortedSearch {
     private static final int PAGE_SEGMENTS = 16;
@@ -31,14 +31,14 @@ final class AbortedSearch {
     private final int leaderEpoch;
     private final StreamMetadata metadata;
     private final SegmentReader reader;
-    private final SegmentCheckpoint.Source owner;
+    private final StateChains owner;
     /** By start offset. Each fetch within a long transaction visits the same later segments. */
     private final ConcurrentNavigableMap<Long, Summary> cached = new ConcurrentSkipListMap<>();
 
     /** @param stableOffset no transaction that began below it was open at the segment's end; negative if that is unknown */
     private record Summary(StreamSegment segment, List<AbortedTransaction> aborted, long stableOffset) {}
 
-    AbortedSearch(StreamTail tail, int leaderEpoch, SegmentCheckpoint.Source owner, StreamParts parts) {
+    AbortedSearch(StreamTail tail, int leaderEpoch, StateChains owner, StreamParts parts) {
         this.tail = tail;
         this.leaderEpoch = leaderEpoch;
         this.metadata = parts.metadata();
@@ -47,7 +47,11 @@ final class AbortedSearch {
     }
 
     CompletableFuture<List<AbortedTransaction>> overlapping(long fromOffset, long toOffset) {
-        return ManifestRetry.whileMissing(() -> new Search(fromOffset, toOffset).run());
+        return RetryLoop.start(() -> owner.aborts()
+                .overlapping(fromOffset, toOffset)
+                .filter(recent -> requireOwned().startOffset() <= fromOffset)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> ManifestRetry.whileMissing(() -> new Search(fromOffset, toOffset).run())));
     }
 
     /**
@@ -56,11 +60,7 @@ final class AbortedSearch {
      */
     private List<StreamSegment> pageFrom(long offset) {
         List<StreamSegment> page = metadata.segments(tail.streamId(), offset, PAGE_SEGMENTS);
-        StreamState state = metadata.stream(tail.streamId()).orElse(null);
-        if (state == null || state.leaderEpoch() > leaderEpoch) {
-            throw new FreshetException(
-                    ErrorKind.FENCED, "Stream " + tail.streamId() + " was deleted or moved; reload its state");
-        }
+        StreamState state = requireOwned();
         if (offset < state.startOffset() && (page.isEmpty() || page.get(0).startOffset() > offset)) {
             tail.trimmed(state.startOffset());
             throw new FreshetException(
@@ -69,6 +69,15 @@ final class AbortedSearch {
                             + state.startOffset());
         }
         return page;
+    }
+
+    private StreamState requireOwned() {
+        StreamState state = metadata.stream(tail.streamId()).orElse(null);
+        if (state == null || state.leaderEpoch() > leaderEpoch) {
+            throw new FreshetException(
+                    ErrorKind.FENCED, "Stream " + tail.streamId() + " was deleted or moved; reload its state");
+        }
+        return state;
     }
 
     private CompletableFuture<Summary> summary(StreamSegment segment, long fromOffset) {

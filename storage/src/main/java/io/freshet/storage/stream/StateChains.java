@@ -21,6 +21,7 @@ final class StateChains implements SegmentCheckpoint.Source {
     /** The root of the last committed segment, and the later ones. */
     private final TreeSet<Long> roots = new TreeSet<>();
 
+    private final RecentAborts aborts;
     private long lastEndOffset = -1;
     private long dependentEndOffset;
     private long trimOffset;
@@ -29,7 +30,12 @@ final class StateChains implements SegmentCheckpoint.Source {
         this.owner = owner;
         this.tail = tail;
         this.metadata = metadata;
+        this.aborts = new RecentAborts(tail);
         roots.add(openedRoot);
+    }
+
+    RecentAborts aborts() {
+        return aborts;
     }
 
     /** The root of a checkpoint that has its whole chain. */
@@ -52,6 +58,7 @@ final class StateChains implements SegmentCheckpoint.Source {
             return checkpoint;
         }
         lastEndOffset = checkpoint.endOffset();
+        aborts.add(checkpoint.abortedTransactions());
         if (checkpoint.stateBlocks().isEmpty()
                 || checkpoint.stateBlocks().get(0).baseOffset() == 0) {
             roots.add(lastEndOffset);

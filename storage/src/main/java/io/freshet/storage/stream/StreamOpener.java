@@ -56,23 +56,30 @@ public final class StreamOpener {
         StreamTail tail = opening.tail();
         tail.trimmed(state.startOffset());
         long openedEnd = tail.committedEndOffset();
-        return ManifestRetry.whileMissing(() -> parts.checkpoints().load(streamId, openedEnd))
-                .thenCompose(checkpoint -> {
-                    DiscardedRecords discarded = DiscardedRecords.under(state, checkpoint);
-                    if (tail.hasUncommittedBefore(discarded.newestCommitted(), false)) {
-                        opening.require();
-                        forget(tail, state);
-                        return loadOnce(streamId, leaderEpoch, source);
-                    }
-                    boolean isExposed = parts.sealed().mayHaveOneCopy(state);
-                    return parts.sealed().fill(state, discarded, opening).thenApply(filled -> {
-                        StreamLog log = activated(leaderEpoch, source, opening, openedEnd, checkpoint);
-                        if (isExposed) {
-                            parts.uploader().uploadSoon();
-                        }
-                        return log;
-                    });
-                });
+        return ManifestRetry.whileMissing(() -> checkpoint(streamId, openedEnd)).thenCompose(checkpoint -> {
+            DiscardedRecords discarded = DiscardedRecords.under(state, checkpoint);
+            if (tail.hasUncommittedBefore(discarded.newestCommitted(), false)) {
+                opening.require();
+                forget(tail, state);
+                return loadOnce(streamId, leaderEpoch, source);
+            }
+            boolean isExposed = parts.sealed().mayHaveOneCopy(state);
+            return parts.sealed().fill(state, discarded, opening).thenApply(filled -> {
+                StreamLog log = activated(leaderEpoch, source, opening, openedEnd, checkpoint);
+                if (isExposed) {
+                    parts.uploader().uploadSoon();
+                }
+                return log;
+            });
+        });
+    }
+
+    private CompletableFuture<Optional<SegmentCheckpoint>> checkpoint(long streamId, long endOffset) {
+        CompletableFuture<Optional<SegmentCheckpoint>> stored =
+                parts.checkpoints().load(streamId, endOffset);
+        return parts.copies()
+                .map(copies -> copies.orCopy(streamId, endOffset, stored))
+                .orElse(stored);
     }
 
     private StreamLog activated(
@@ -84,7 +91,10 @@ public final class StreamOpener {
         StreamTail tail = opening.tail();
         long root = Math.min(openedEnd, checkpoint.map(StateChains::rootOf).orElse(openedEnd));
         StateChains chains = new StateChains(source, tail, parts.metadata(), root);
-        tail.activate(opening.number(), leaderEpoch, chains);
+        parts.copies()
+                .ifPresentOrElse(
+                        copies -> copies.activate(opening, leaderEpoch, chains, checkpoint),
+                        () -> tail.activate(opening.number(), leaderEpoch, chains));
         long waiting = tail.uncommittedPayloadBytes();
         if (waiting > 0) {
             parts.uploader().pending(waiting);

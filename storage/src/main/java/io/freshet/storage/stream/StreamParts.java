@@ -2,6 +2,7 @@
 package io.freshet.storage.stream;
 
 import io.freshet.storage.StreamMetadata;
+import io.freshet.storage.checkpoint.CheckpointCopies;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.storage.recovery.SealedTails;
 import io.freshet.storage.tail.Backpressure;
@@ -9,6 +10,7 @@ import io.freshet.storage.tail.StreamTails;
 import io.freshet.storage.tail.TailMemory;
 import io.freshet.storage.tail.WalLanes;
 import io.freshet.storage.upload.Uploader;
+import java.util.Optional;
 
 /** What all open streams of a broker share. */
 public record StreamParts(
@@ -21,5 +23,6 @@ public record StreamParts(
         Uploader uploader,
         SealedTails sealed,
         TrimCheckpoints checkpoints,
+        Optional<CheckpointCopies> copies,
         StreamMeters meters,
         TrimPacing trims) {}

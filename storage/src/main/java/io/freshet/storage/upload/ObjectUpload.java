@@ -96,6 +96,7 @@ final class ObjectUpload {
     /** Encodes the object and its commit under {@code objectId}; empty if no valid data remains. */
     private Optional<EncodedObject> prepare(long objectId) {
         Optional<EncodedObject> encoded = encode(objectId);
+        runs.forEach(run -> run.announce(objectId));
         commit = encoded.map(object -> new ObjectCommit(
                 objectId,
                 object.sizeBytes(),

@@ -18,4 +18,11 @@ record SegmentRun(StreamTail tail, int leaderEpoch, TailRun run, SegmentCheckpoi
     SegmentContent content() {
         return new SegmentContent(tail.streamId(), run.startOffset(), run.endOffset(), run.batches(), checkpoint);
     }
+
+    void announce(long objectId) {
+        SegmentCheckpoint.Source source = tail.source();
+        if (source != null) {
+            source.uploading(checkpoint, objectId);
+        }
+    }
 }

@@ -10,6 +10,7 @@ import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.StreamLog.StreamRead;
 import io.freshet.storage.StreamStorage;
+import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionParts;
 import io.freshet.storage.compact.CompactionService;
@@ -52,6 +53,8 @@ public final class StorageFixture {
     public SegmentReader reader;
     /** The store as the broker sees it: the plain one unless a test puts something in between. */
     public ObjectStore seenStore;
+
+    public Optional<CheckpointNodes> checkpointNodes = Optional.empty();
 
     private long brokerEpoch;
     private @Nullable StreamStorage storage;
@@ -157,13 +160,17 @@ public final class StorageFixture {
     public StreamStorage start() {
         brokerEpoch++;
         metadata.registerBroker(BROKER_ID, brokerEpoch);
-        storage = StreamStorage.open(config, parts());
+        storage = StreamStorage.open(config, parts(), checkpointNodes);
         if (!immediateWal && flushesAutomatically) {
             for (FakeWal wal : List.copyOf(wals)) {
                 sim.scheduleRepeatedly(3, () -> wal.flush(random.nextInt(6)));
             }
         }
         return storage;
+    }
+
+    public void skipBrokerEpochs(long count) {
+        brokerEpoch += count;
     }
 
     /** Makes a stream and opens it. */
