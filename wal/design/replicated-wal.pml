@@ -50,6 +50,9 @@ mtype:bug = {
   LEAVE_UNCOUNTED,        /* a node leaves as soon as the owner stops counting it */
   LEAVE_SEALED,           /* a node leaves although a sealed WAL has its mark */
   FENCED_CHANGE,          /* the quorum accepts a placement from a fenced owner */
+  CHECK_ONE_STORE,        /* one store suffices for a fence check */
+  CHECK_RESTARTED,        /* a fence check accepts the response of another incarnation */
+  CHECK_WITHDRAWN,        /* a fence check accepts the response of a store without a mark */
   NO_FENCE,               /* a store reports its slots without fencing the WAL */
   TRUST_RESTARTED,        /* RESTARTED counts as CURRENT */
   TRUST_LOST,             /* LOST counts as RESTARTED */
@@ -109,9 +112,17 @@ hidden byte i, candidate;    /* used within one step only */
 hidden byte acknowledgedBelowEnd, readableBelowEnd, oneEnd, noNeedlessWait;
 #define CHECK(property, condition) property = (condition); assert(property)
 
+/* The stores whose responses would count for a fence check of the owner. After the end, no store joins them, so the property also holds
+   for responses from different times: a check that begins after the end fails. */
+#define VOUCHES(s) (s < NODES && (marked[s] || counted[s] || BUG == CHECK_WITHDRAWN) && !fenced[s] \
+                    && (standing[s] == CURRENT || BUG == CHECK_RESTARTED))
+#define FENCE_CHECKS (BUG == NO_BUG || BUG == CHECK_ONE_STORE || BUG == CHECK_RESTARTED || BUG == CHECK_WITHDRAWN)
+hidden byte noCheckAfterEnd;
+
 /* Any disk can be the bad one, before or after the takeover. So the sealed WAL is readable after the loss of any one disk in total. */
 inline checkEnd() {
   CHECK(acknowledgedBelowEnd, acked <= walEnd);
+  CHECK(noCheckAfterEnd, !FENCE_CHECKS || walEnd == NONE || COUNT(VOUCHES) < (BUG == CHECK_ONE_STORE -> 1 : 2));
   CHECK(readableBelowEnd, walEnd == NONE || BAD_DISKS > 1 || !(RANGE(start, walEnd) & ~(IN_ANY(HELD) | copied)))
 }
 

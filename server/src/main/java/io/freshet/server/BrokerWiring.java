@@ -93,8 +93,10 @@ import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
@@ -516,12 +518,22 @@ final class BrokerWiring {
     }
 
     private LeaseHealth extendLease(Quorum quorum, Lease lease, Partitions partitions, WalWiring wal) {
+        long maxMs = config.kafka().getLong(FreshetKeys.BROKER_LEASE_EXTENSION_MAX_MS);
+        Consumer<LeaseExtension.Wal> extendBy = checks -> opened.add(
+                "lease extension",
+                LeaseExtension.start(lease, checks, maxMs, runtime.clock(), quorum.wiring.heartbeats()));
+        S3Wal replicated = config.wal().isReplicated() ? wal.expressWal() : null;
+        if (replicated != null) {
+            // Replicas can fail together with the quorum, while the object store still works.
+            lease.allowPrefixReads(maxMs);
+            extendBy.accept(replicated::checkFence);
+        }
         S3Wal s3 = wal.s3Wal();
         if (s3 != null && config.wal().runs(WalKeys.S3)) {
-            long maxMs = config.kafka().getLong(FreshetKeys.BROKER_LEASE_EXTENSION_MAX_MS);
-            opened.add(
-                    "lease extension",
-                    LeaseExtension.start(lease, s3::checkFence, maxMs, runtime.clock(), quorum.wiring.heartbeats()));
+            // A failover of the replicated WAL must not depend on a fence in an S3 WAL that was never used.
+            extendBy.accept((atNs, atWallMs) -> replicated != null && s3.endLsn() == 0
+                    ? CompletableFuture.completedFuture(false)
+                    : s3.checkFence(atNs, atWallMs));
         }
         return new LeaseHealth(lease, partitions::open, QuorumWatch.electionTime(config));
     }

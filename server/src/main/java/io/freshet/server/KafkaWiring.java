@@ -294,7 +294,8 @@ final class KafkaWiring {
         MetricsRegistry yammer = new MetricsRegistry();
         jmx.beans().add(round -> round.include(yammer));
         opened.add("coordinator metrics", yammer::shutdown);
-        leased = new LeasedPartitions(partitions, lease);
+        LeasedPartitions served = new LeasedPartitions(partitions, lease);
+        leased = served;
         CoordinatorParts coordinators = new CoordinatorParts(
                 config.nodeId(),
                 liveValues,
@@ -328,8 +329,8 @@ final class KafkaWiring {
                         permissions,
                         tokens,
                         store.describe()));
-        LedPartitions<PartitionQueries> led =
-                new LedPartitions<>(partitions::log, metadata::image, lease::isHeld, leased::mayServe);
+        LedPartitions<PartitionQueries> led = new LedPartitions<>(
+                partitions::log, metadata::image, lease::isHeld, leased::mayServe, served::mayReadPrefix);
         registerRecordApis(
                 metadata,
                 led,

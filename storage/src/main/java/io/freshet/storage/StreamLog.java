@@ -62,6 +62,9 @@ public interface StreamLog {
     /** Whether appends go to the lane of this name, and no other lane of this broker holds records that are not committed. */
     boolean usesOnly(String lane);
 
+    /** Whether it {@link #usesOnly} one lane, and the records that this lane acknowledges survive a takeover without the help of a lease. */
+    boolean isGuardedByFence();
+
     /** Whether appends are, or soon will be, rejected with THROTTLED because uploads lag behind this stream or its lane. */
     boolean isOverloaded();
 

@@ -18,13 +18,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 
@@ -179,7 +183,10 @@ public final class PartitionScenarios implements AutoCloseable {
             probe.acknowledgements().awaitAll(led);
             long takenOverNanos = System.nanoTime();
             long worstMs = probe.acknowledgements().worstMs(led, cutNanos);
-            LockSupport.parkNanos(WATCH.toNanos());
+            assertThat(endOffsetFrom(victim, partitions.get(0)))
+                    .as("its end offset is stale")
+                    .isEmpty();
+            LockSupport.parkNanos(takenOverNanos + WATCH.toNanos() - System.nanoTime());
             long healedNanos = System.nanoTime();
             long late = direct.acknowledgedSince(takenOverNanos);
             heal.run();
@@ -238,6 +245,27 @@ public final class PartitionScenarios implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> metadataOf(other, List.of(topic)).topics().find(topic).partitions().stream()
                         .allMatch(partition -> partition.leaderId() >= 0 && partition.leaderId() != victim));
+    }
+
+    /** Empty if the broker returns an error, or does not respond. */
+    private OptionalLong endOffsetFrom(int id, TopicPartition partition) {
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+                .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(new ListOffsetsRequestData.ListOffsetsPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)))));
+        try (DirectConnection connection = new DirectConnection(cluster.nodes().bootstrap(id), WATCH)) {
+            var response = ((ListOffsetsResponseData) connection.sendRequest(ApiKeys.LIST_OFFSETS, (short) 5, request))
+                    .topics()
+                    .get(0)
+                    .partitions()
+                    .get(0);
+            return response.errorCode() == 0 ? OptionalLong.of(response.offset()) : OptionalLong.empty();
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
     }
 
     private List<Integer> brokersKnownTo(int id) throws IOException {

@@ -2,9 +2,11 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.server.BrokerServer;
+import io.freshet.tests.kit.FaultErrors;
 import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,15 +24,17 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two of three voters stop, while the third and a broker without a vote continue to serve real clients on the S3 WAL. */
+/** Two of three voters stop, while the remaining brokers continue to serve real clients. */
 @Slow.Cluster
-@LongRun
 @RunsAlone
 @Timeout(300)
 class WithoutQuorumIT {
@@ -48,10 +52,13 @@ class WithoutQuorumIT {
     private final List<String> consumed = new ArrayList<>();
     private int rounds;
 
-    @Test
-    void producersGroupsAndTransactionsContinue() throws Exception {
+    @LongRun
+    @ParameterizedTest
+    @ValueSource(strings = {"s3", "replicated"})
+    void producersGroupsAndTransactionsContinue(String lane) throws Exception {
         Map<String, String> settings = Map.of(
-                "wal.lane", "s3",
+                "wal.lanes", lane,
+                "wal.lane", lane,
                 "http.listener", "127.0.0.1:0",
                 "balance.enabled", "false",
                 "transaction.state.log.num.partitions", "3",
@@ -104,6 +111,40 @@ class WithoutQuorumIT {
             assertThat(consumer.committed(Set.copyOf(PARTITIONS)).values())
                     .hasSize(2)
                     .allMatch(offset -> offset.metadata().equals("round " + rounds));
+        }
+    }
+
+    /** The broker cannot distinguish this from a partition in which the other two have replaced it. */
+    @Test
+    void theLastOfThreeNodesReturnsOldRecordsButNoEndOffset() throws Exception {
+        Map<String, String> settings = Map.of(
+                "wal.lanes", "replicated",
+                "wal.lane", "replicated",
+                "http.listener", "127.0.0.1:0",
+                "balance.enabled", "false");
+        List<TopicPartition> partitions = PARTITIONS.subList(0, 1);
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, 3, settings)) {
+            cluster.createTopic("on-1", 1, 1);
+            try (KafkaProducer<String, String> producer = producer(cluster, Map.of())) {
+                committed.addAll(List.of("a", "b", "c"));
+                committed.forEach(value -> producer.send(new ProducerRecord<>("on-1", value)));
+            }
+            FaultErrors.LOST_SESSION.allow();
+            cluster.stop(2);
+            cluster.stop(3);
+            await().atMost(TIMEOUT)
+                    .until(() -> get(cluster.server(1), "/metrics").contains("freshet_membership_lease_held 0"));
+
+            try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                    Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest"),
+                    new StringDeserializer(),
+                    new StringDeserializer())) {
+                consumer.assign(partitions);
+                readInto(consumed, consumer);
+                assertThat(consumed).isEqualTo(committed);
+                assertThatThrownBy(() -> consumer.endOffsets(partitions, Duration.ofSeconds(1)))
+                        .isInstanceOf(TimeoutException.class);
+            }
         }
     }
 

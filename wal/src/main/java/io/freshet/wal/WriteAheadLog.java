@@ -52,6 +52,11 @@ public interface WriteAheadLog extends AutoCloseable {
         return false;
     }
 
+    /** Whether every acknowledged entry survives a takeover, even if the owner's lease has expired. */
+    default boolean isGuardedByFence() {
+        return false;
+    }
+
     /** The time after which this WAL needs its records to be uploaded at present, if that is sooner than the configured age. */
     default long maxUploadAgeMs() {
         return Long.MAX_VALUE;

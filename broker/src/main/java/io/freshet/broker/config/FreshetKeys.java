@@ -324,7 +324,7 @@ public final class FreshetKeys {
                     atLeast(-1),
                     LOW,
                     "The maximum time for which a broker that cannot reach the metadata quorum continues to serve the partitions"
-                            + " on its S3 WAL after its lease has expired, in milliseconds. It learns of no changes to ACLs or"
+                            + " on its replicated or S3 WAL after its lease has expired, in milliseconds. It learns of no changes to ACLs or"
                             + " credentials in that time. If -1, there is no limit. If 0, it stops when its lease expires.")
             .define(
                     BROKER_FORGET_AFTER_MS,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the group, transaction and share coordinators from responding while another broker may have taken their place. Without the
- * lease, a response waits briefly for the lease or for a later check of the S3 WAL's fence, and is then replaced by a retriable error.
+ * lease, a response waits briefly for the lease or for a later check of a WAL's fence, and is then replaced by a retriable error.
  * Responses that report the end of a log wait for such a check too.
  *
  * <p>Requests still reach the coordinators, so heartbeats keep group members alive however long the quorum is unavailable. Writes are

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalSource implements FetchSource {
     private final PartitionQueries log;
     private final boolean isReadCommitted;
+    /** Whether the broker cannot rule out that it has been replaced. */
+    private final boolean isPrefixOnly;
+
     private Errors error = Errors.NONE;
     private @Nullable EpochEnd diverging;
     private int preferredReadReplica = NO_REPLICA;
@@ -28,9 +31,15 @@ public final class LocalSource implements FetchSource {
 
     LocalSource(LedPartitions<PartitionQueries> partitions, RequestedPartition wanted) {
         FetchRequest.PartitionData fetch = wanted.fetch();
-        this.log = partitions.require(wanted.id().topicPartition(), wanted.id().topicId(), fetch.currentLeaderEpoch);
+        this.log = partitions.requirePrefix(
+                wanted.id().topicPartition(), wanted.id().topicId(), fetch.currentLeaderEpoch);
         this.isReadCommitted = wanted.isReadCommitted();
+        this.isPrefixOnly = !partitions.mayServe(log);
         checkRange(fetch);
+        if (isPrefixOnly && (error != Errors.NONE || !hasMore(fetch.fetchOffset))) {
+            // The consumer must look for a later leader, instead of waiting for records here.
+            throw LedPartitions.leaseIsOver(wanted.id().topicPartition());
+        }
         boolean isAhead = diverging != null || (error != Errors.NONE && fetch.fetchOffset >= log.logStartOffset());
         if (isAhead && !partitions.mayServe().getAsBoolean()) {
             // The consumer may have read further from the next leader, and must not reset its position.
@@ -58,10 +67,10 @@ public final class LocalSource implements FetchSource {
 
     /**
      * Returns a preferred read replica instead of records, unless the fetch offset is invalid: clients return to the leader to have
-     * such an error confirmed.
+     * such an error confirmed. Zone readers get nothing from a broker that serves only a prefix.
      */
     public LocalSource redirectTo(int brokerId) {
-        if (error == Errors.NONE && diverging == null) {
+        if (error == Errors.NONE && diverging == null && !isPrefixOnly) {
             preferredReadReplica = brokerId;
         }
         return this;

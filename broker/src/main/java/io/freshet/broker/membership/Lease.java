@@ -7,13 +7,14 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * For how long this process may act as the owner of what it leads: an instant on its monotonic clock, which goes on while the
- * process is stopped. {@link Membership} renews it, and {@link LeaseExtension} extends it for the partitions on the S3 WAL. Any thread
+ * process is stopped. {@link Membership} renews it, and {@link LeaseExtension} extends it for the partitions on the S3 and replicated WALs. Any thread
  * may ask, at the cost of a volatile read and a look at the clock.
  */
 public final class Lease {
@@ -34,6 +35,7 @@ public final class Lease {
 
     private volatile long untilNs;
     private volatile long extendedUntilNs;
+    private volatile long maxPrefixReadsNs;
     private volatile @Nullable Renewal renewal;
     private volatile boolean hasEnded;
 
@@ -53,14 +55,27 @@ public final class Lease {
         return clock.nanoTime() - untilNs < 0;
     }
 
-    /** Whether the lease has expired, but the S3 WAL had no fence a moment ago. */
+    /** Whether the lease has expired, but no takeover had ended one of the WALs a moment ago. */
     public boolean isExtended() {
         return !isHeld() && isHeldOrExtended();
     }
 
-    /** Whether this process may serve the partitions that the fence of its S3 WAL guards. */
+    /** Whether this process may serve the partitions that the fences of its WALs guard. */
     public boolean isHeldOrExtended() {
         return isHeld() || (!hasEnded && clock.nanoTime() - extendedUntilNs < 0);
+    }
+
+    /**
+     * Whether this process may return the acknowledged records of guarded partitions, although it may have been replaced. They are a
+     * prefix of any later leader's log.
+     */
+    public boolean allowsPrefixReads() {
+        return !hasEnded && renewal != null && clock.nanoTime() - untilNs < maxPrefixReadsNs;
+    }
+
+    /** @param maxMs for how long after the lease has expired; negative for no limit */
+    public void allowPrefixReads(long maxMs) {
+        maxPrefixReadsNs = maxMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(maxMs);
     }
 
     /**

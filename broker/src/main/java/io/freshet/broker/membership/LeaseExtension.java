@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends an expiring lease for as long as the broker's S3 WAL has no fence. No other broker can lead a partition of this one before it
- * has written that fence; see {@code broker/design/without-quorum.md}. It sends no request while heartbeats succeed. Thread-safe.
+ * Extends an expiring lease for as long as a WAL of the broker has no fence. No other broker can lead a partition of this one before it
+ * has fenced all of its WALs, so each can have its own extension; see {@code broker/design/without-quorum.md}. It sends no request while heartbeats succeed. Thread-safe.
  */
 public final class LeaseExtension implements AutoCloseable {
-    /** How long a successful check counts, from its beginning. This bounds how long a replaced broker serves reads. */
+    /** How long a successful check counts, from its beginning. This bounds how long a replaced broker serves fetches at the log end. */
     public static final long VALID_MS = 2_000;
 
     /** The minimum time between two checks, which applies while responses wait for one. */
@@ -40,7 +40,7 @@ public final class LeaseExtension implements AutoCloseable {
     private Scheduler.@Nullable Cancellable timer;
     private boolean isClosed;
 
-    /** The broker's S3 WAL. */
+    /** The broker's S3 or replicated WAL. */
     public interface Wal {
         /** Completes with true if the WAL had no fence at the time of the call. The arguments give an earlier time at which it had none. */
         CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs);

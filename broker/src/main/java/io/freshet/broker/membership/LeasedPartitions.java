@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The open partitions that may be served: all while the lease is held, and those that the S3 WAL's fence guards while it is extended.
+ * The open partitions that may be served: all while the lease is held, and those that a WAL's fence guards while it is extended.
  * Safe for use by many threads.
  */
 public final class LeasedPartitions implements PartitionLogs {
@@ -67,6 +67,11 @@ public final class LeasedPartitions implements PartitionLogs {
     public boolean mayServe(PartitionLog log) {
         // The lease is checked last, because the other check can wait for a lock.
         return lease.isHeld() || (log.isGuardedByFence() && lease.isHeldOrExtended());
+    }
+
+    /** Whether the acknowledged records of {@code log} may be read, even if it may not be served otherwise. */
+    public boolean mayReadPrefix(PartitionLog log) {
+        return log.isGuardedByFence() && lease.allowsPrefixReads();
     }
 
     @Override

@@ -203,7 +203,7 @@ public final class FreshetMeters {
                         freshet_reporters_failed | | The number of metrics reporters that did not start, or have been blocked for a minute
                         freshet_node_ready | | 1 while /readyz returns ok
                         freshet_membership_isolated | | 1 while this broker has released its partitions because it cannot reach the object store or the stores of its WAL
-                        freshet_membership_lease_extended | | 1 while this broker has no lease, and serves the partitions on its S3 WAL without the quorum
+                        freshet_membership_lease_extended | | 1 while this broker has no lease, and serves the partitions on its replicated or S3 WAL without the quorum
                         freshet_membership_lease_held | | 1 while this broker holds the lease to serve its partitions
                         freshet_metadata_applied_offset | | Metadata log offset that this node has applied
                         freshet_metadata_partitions | | Partitions in the cluster

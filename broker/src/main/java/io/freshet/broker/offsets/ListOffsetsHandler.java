@@ -114,8 +114,10 @@ public final class ListOffsetsHandler implements RequestHandler {
             Optional<Integer> epoch = wanted.currentLeaderEpoch() == ListOffsetsResponse.UNKNOWN_EPOCH
                     ? Optional.empty()
                     : Optional.of(wanted.currentLeaderEpoch());
-            PartitionQueries log = partitions.require(id, Uuid.ZERO_UUID, epoch);
             long time = wanted.timestamp();
+            PartitionQueries log = time == ListOffsetsRequest.EARLIEST_TIMESTAMP
+                    ? partitions.requirePrefix(id, Uuid.ZERO_UUID, epoch)
+                    : partitions.require(id, Uuid.ZERO_UUID, epoch);
             return log.sourceEnd() == null || body.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID
                     ? find(log, time, body)
                     : find(log, time, body).thenCompose(inCopy -> orAtSource(log, time, body, inCopy));

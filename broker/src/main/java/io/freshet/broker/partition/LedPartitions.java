@@ -26,12 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param image the latest metadata, which distinguishes unknown partitions from those led elsewhere
  * @param mayServe whether this broker may act as owner of all its partitions now; cheap to call
  * @param mayServeWithoutLease whether it may serve a partition otherwise
+ * @param mayReadPrefix whether it may at least return a partition's acknowledged records, and the offset at which they start
  */
 public record LedPartitions<P extends PartitionLog>(
         Function<TopicPartition, Optional<? extends P>> open,
         Supplier<MetadataImage> image,
         BooleanSupplier mayServe,
-        Predicate<PartitionLog> mayServeWithoutLease) {
+        Predicate<PartitionLog> mayServeWithoutLease,
+        Predicate<PartitionLog> mayReadPrefix) {
+
+    /** Partitions that cannot be read unless they are served. */
+    public LedPartitions(
+            Function<TopicPartition, Optional<? extends P>> open,
+            Supplier<MetadataImage> image,
+            BooleanSupplier mayServe,
+            Predicate<PartitionLog> mayServeWithoutLease) {
+        this(open, image, mayServe, mayServeWithoutLease, log -> false);
+    }
 
     /** Partitions that are served all or not at all. */
     public LedPartitions(
@@ -53,11 +64,21 @@ public record LedPartitions<P extends PartitionLog>(
      * @param currentLeaderEpoch the epoch that the caller expects, if it sent one
      */
     public P require(TopicPartition partition, Uuid topicId, Optional<Integer> currentLeaderEpoch) {
+        return require(partition, topicId, currentLeaderEpoch, false);
+    }
+
+    /** As {@link #require}, but also if the partition may have a later leader. Unless {@link #mayServe}, the caller must not report its end. */
+    public P requirePrefix(TopicPartition partition, Uuid topicId, Optional<Integer> currentLeaderEpoch) {
+        return require(partition, topicId, currentLeaderEpoch, true);
+    }
+
+    private P require(
+            TopicPartition partition, Uuid topicId, Optional<Integer> currentLeaderEpoch, boolean isPrefixEnough) {
         P log = open.apply(partition).orElse(null);
         if (log == null) {
             throw whyNotLed(partition);
         }
-        if (!mayServe(log)) {
+        if (!mayServe(log) && !(isPrefixEnough && mayReadPrefix.test(log))) {
             throw leaseIsOver(partition);
         }
         checkView(log.id(), log.leaderEpoch(), topicId, currentLeaderEpoch);

@@ -2,7 +2,6 @@
 package io.freshet.broker.partition;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.partition.PartitionLog.HighWatermarkListener;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
@@ -131,7 +130,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public boolean isGuardedByFence() {
-        return acceptsAppends() && stream.usesOnly(WalKeys.S3) && writeMode() == WriteMode.OPEN;
+        return acceptsAppends() && stream.isGuardedByFence() && writeMode() == WriteMode.OPEN;
     }
 
     /** As {@link StreamLog#usesOnly}, and no append that selected another lane is still in progress. */

@@ -58,7 +58,7 @@ public interface PartitionLog {
         return true;
     }
 
-    /** Whether no other broker can lead the partition, or lose its acknowledged records, before it has fenced this broker's S3 WAL. */
+    /** Whether no other broker can lead the partition, before it has fenced this broker's WALs, or lose its acknowledged records. */
     default boolean isGuardedByFence() {
         return false;
     }

@@ -40,7 +40,7 @@ public interface PartitionLogs {
         return mayServe();
     }
 
-    /** Whether the lease has expired, but the broker may serve the partitions that its S3 WAL's fence guards. */
+    /** Whether the lease has expired, but the broker may serve the partitions that the fences of its WALs guard. */
     default boolean isLeaseExtended() {
         return false;
     }

@@ -199,6 +199,11 @@ public final class ScriptedStream implements StreamLog {
     }
 
     @Override
+    public boolean isGuardedByFence() {
+        return usesOnly("s3");
+    }
+
+    @Override
     public String lane() {
         return lane;
     }

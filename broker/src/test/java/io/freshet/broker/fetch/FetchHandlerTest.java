@@ -132,6 +132,30 @@ class FetchHandlerTest {
     }
 
     @Test
+    void aBrokerThatMayHaveBeenReplacedReturnsRecordsButNotTheEnd() {
+        ScriptedPartition partition = partitions.open("a");
+        partition.add(batch(0, 1, 2)).advance();
+        LedPartitions<PartitionQueries> led = partitions.led();
+        FetchHandler isolated = new FetchHandler(
+                new LedPartitions<>(led.open(), led.image(), () -> false, log -> false, log -> true),
+                FetchSessions.create(Clock.system(), 16),
+                scheduler,
+                FetchHandler.DEFAULT_MAX_BYTES,
+                new SimpleMeterRegistry(),
+                Permissions.ALL);
+        FakeRequest within =
+                new FakeRequest(fetch(partition, from(partition, 0, 1 << 20)).build(NEWEST));
+        FakeRequest atEnd = new FakeRequest(fetch(partition, from(partition, partition.highWatermark(), 1 << 20))
+                .build(NEWEST));
+
+        isolated.handle(within);
+        isolated.handle(atEnd);
+
+        assertRecords(only(within), 1);
+        assertThat(only(atEnd).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    }
+
+    @Test
     void returnsTailDataAtOnce() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1, 2)).add(batch(2, 3)).advance();

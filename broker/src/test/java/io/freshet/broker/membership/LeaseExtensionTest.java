@@ -98,6 +98,25 @@ class LeaseExtensionTest {
     }
 
     @Test
+    void prefixReadsNeedNoCheckButEndWithTheLimitOrTheSession() {
+        result = false;
+        start(5_000);
+        pass(LEASE_MS);
+        assertThat(lease.allowsPrefixReads()).isFalse();
+
+        lease.allowPrefixReads(5_000);
+        pass(4_990);
+        assertThat(lease.allowsPrefixReads()).isTrue();
+        pass(10);
+        assertThat(lease.allowsPrefixReads()).isFalse();
+
+        lease.allowPrefixReads(-1);
+        assertThat(lease.allowsPrefixReads()).isTrue();
+        lease.end();
+        assertThat(lease.allowsPrefixReads()).isFalse();
+    }
+
+    @Test
     void aLimitOfZeroDisablesIt() {
         start(0);
         pass(LEASE_MS);

@@ -8,6 +8,8 @@ import io.freshet.broker.api.Permissions;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.fake.ScriptedPartitions;
+import io.freshet.broker.partition.LedPartitions;
+import io.freshet.broker.partition.PartitionQueries;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
@@ -27,7 +29,7 @@ class ListOffsetsHandlerTest {
     private static final short NEWEST = 11;
 
     private final ScriptedPartitions partitions = new ScriptedPartitions();
-    private final ListOffsetsHandler handler = new ListOffsetsHandler(partitions.led(), Permissions.ALL);
+    private ListOffsetsHandler handler = new ListOffsetsHandler(partitions.led(), Permissions.ALL);
     private final ScriptedPartition partition = partitions.open("a");
 
     @AfterEach
@@ -68,6 +70,18 @@ class ListOffsetsHandlerTest {
                 .as("answer for time %s", time)
                 .isEqualTo(List.of(offset, timestampMs, (long) epoch));
         assertThat(partition.references).hasValue(0);
+    }
+
+    @Test
+    void aBrokerThatMayHaveBeenReplacedReportsOnlyTheStart() {
+        LedPartitions<PartitionQueries> led = partitions.led();
+        handler = new ListOffsetsHandler(
+                new LedPartitions<>(led.open(), led.image(), () -> false, log -> false, log -> true), Permissions.ALL);
+
+        assertThat(query(ListOffsetsRequest.EARLIEST_TIMESTAMP).offset()).isZero();
+        for (long time : List.of(ListOffsetsRequest.LATEST_TIMESTAMP, ListOffsetsRequest.MAX_TIMESTAMP, 5L)) {
+            assertThat(query(time).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        }
     }
 
     @Test

@@ -18,7 +18,7 @@ public record LeaseHealth(
             QuorumWatch.ADVICE);
     static final Problem EXTENDED = Problem.error(
             "without_quorum",
-            "serving the partitions on the S3 WAL without the metadata quorum; uploads wait, and writes stop when"
+            "serving the partitions on the replicated or S3 WAL without the metadata quorum; uploads wait, and writes stop when"
                     + " the WAL is full",
             QuorumWatch.ADVICE);
 

@@ -29,6 +29,7 @@ final class ReplicaProtocol {
     private static final byte LIST = 2;
     private static final byte READ = 3;
     private static final byte GREETING = 4;
+    private static final byte CHECK_FENCE = 20;
     private static final byte NO_ERROR = 0;
     private static final List<Replica.Standing> STANDINGS =
             List.of(Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST);
@@ -70,6 +71,11 @@ final class ReplicaProtocol {
             parts.add(request(PUT, wal).writeLong(slot).written());
             parts.addAll(body);
             return writes.send(parts).thenAccept(Client::result);
+        }
+
+        @Override
+        public CompletableFuture<Void> checkFence(Key wal) {
+            return writes.send(List.of(request(CHECK_FENCE, wal).written())).thenAccept(Client::result);
         }
 
         @Override
@@ -146,6 +152,7 @@ final class ReplicaProtocol {
                 case PUT ->
                     replica.put(key(in), in.readLong(), List.of(in.readRaw(in.remaining())))
                             .thenApply(done -> out);
+                case CHECK_FENCE -> replica.checkFence(key(in)).thenApply(done -> out);
                 case LIST ->
                     replica.list(key(in), in.readBoolean())
                             .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))

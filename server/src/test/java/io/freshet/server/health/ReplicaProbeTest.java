@@ -88,6 +88,11 @@ class ReplicaProbeTest implements Replicas {
         }
 
         @Override
+        public CompletableFuture<Void> checkFence(Key wal) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Contents> list(Key wal, boolean fences) {
             throw new UnsupportedOperationException();
         }

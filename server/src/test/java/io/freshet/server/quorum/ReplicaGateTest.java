@@ -293,6 +293,11 @@ class ReplicaGateTest implements Replica, CheckpointHolder, Permissions {
     }
 
     @Override
+    public CompletableFuture<Void> checkFence(Key wal) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletableFuture<Contents> list(Key wal, boolean fences) {
         throw new UnsupportedOperationException();
     }

@@ -158,6 +158,12 @@ final class OpenStream implements StreamLog {
     }
 
     @Override
+    public boolean isGuardedByFence() {
+        WalLane current = lane;
+        return current.wal().isGuardedByFence() && tail.isOnlyIn(current);
+    }
+
+    @Override
     public void expedite(Urgency urgency) {
         lane.wal().expedite(urgency);
     }

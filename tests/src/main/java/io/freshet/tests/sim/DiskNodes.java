@@ -234,6 +234,11 @@ final class DiskNodes {
         }
 
         @Override
+        public CompletableFuture<Void> checkFence(Replica.Key wal) {
+            return send(replica -> replica.checkFence(wal));
+        }
+
+        @Override
         public CompletableFuture<Replica.Contents> list(Replica.Key wal, boolean fences) {
             return send(replica -> world.sabotage.list(replica, wal, fences)).thenApply(contents -> {
                 world.counts.add("fenced replica is " + contents.standing());

@@ -67,6 +67,11 @@ public class ForwardingWal implements WriteAheadLog {
     }
 
     @Override
+    public boolean isGuardedByFence() {
+        return real.isGuardedByFence();
+    }
+
+    @Override
     public long capacityBytes() {
         return real.capacityBytes();
     }

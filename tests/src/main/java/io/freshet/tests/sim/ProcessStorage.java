@@ -263,6 +263,12 @@ public final class ProcessStorage {
         DiskNodes nodes = world.diskNodes();
         if (nodes != null && slots.isExpress()) {
             lane = new AuditedWal(lane, slot -> nodes.audit.acknowledges(place.brokerId, slots.brokerEpoch(), slot));
+            // A check stops a replaced owner, so the others show what their puts would do.
+            if (place.brokerEpoch % 2 == 0) {
+                long openedNs = process.nanoTime();
+                long openedMs = process.wallMs();
+                nodes.audit.checksFenceAfterSeal(slots.brokerEpoch(), () -> slots.checkFence(openedNs, openedMs));
+            }
         }
         return world.sabotage.wal(lane, process, random.fork());
     }

@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the acknowledgments and seals of replicated WALs with the bytes on the replicas' disks. Shares no code with the WAL. */
@@ -31,6 +33,8 @@ final class ReplicaAudit {
     private final Map<Long, Long> acknowledgedEnds = new HashMap<>();
     private final Map<Long, Long> sealedEnds = new HashMap<>();
     private final Map<Long, SortedMap<Long, Set<Integer>>> receivers = new HashMap<>();
+
+    private final Map<Long, Supplier<CompletableFuture<Boolean>>> fenceChecks = new HashMap<>();
 
     /** @param bytes the header and the slot */
     private record Copy(SimReplicaDisk disk, String file, int position, ByteBuffer bytes) {
@@ -62,6 +66,21 @@ final class ReplicaAudit {
         }
         return () -> added.forEach((key, copy) ->
                 synced.computeIfAbsent(key, first -> new ArrayList<>()).add(copy));
+    }
+
+    /** The owner of the WAL runs this fence check right after the seal, if it is still running. */
+    void checksFenceAfterSeal(long walEpoch, Supplier<CompletableFuture<Boolean>> check) {
+        fenceChecks.put(walEpoch, check);
+    }
+
+    private void requireFailedCheck(WalState wal) {
+        Supplier<CompletableFuture<Boolean>> check = fenceChecks.remove(wal.brokerEpoch());
+        if (check != null) {
+            check.get().thenAccept(isUnfenced -> {
+                world.counts.add("owner checks the fence after the seal");
+                world.ledger.check(!isUnfenced, () -> wal + " is sealed, but passes a fence check");
+            });
+        }
     }
 
     void harmed(Collection<String> marks) {
@@ -134,6 +153,7 @@ final class ReplicaAudit {
                 world.counts.add(wal.sealedEndSlot() > end ? "slot counts without an acknowledgment" : "WAL is sealed");
                 world.ledger.check(
                         wal.sealedEndSlot() >= end, () -> wal + " is sealed, but was acknowledged up to " + end);
+                requireFailedCheck(wal);
             }
             boolean hasLostDisk = wal.placement().stores().stream().anyMatch(store -> isHarmed(store.mark()));
             for (long number = wal.startSlot(); number < Math.max(end, wal.sealedEndSlot()); number++) {

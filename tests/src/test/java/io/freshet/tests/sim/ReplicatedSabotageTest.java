@@ -3,6 +3,8 @@ package io.freshet.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
@@ -83,7 +85,7 @@ class ReplicatedSabotageTest {
 
     @Test
     void findsThatFencesAreIgnored() {
-        requireFound(34, "beyond the seal|is sealed, but was acknowledged", new Sabotage() {
+        requireFound(34, "beyond the seal|is sealed, but (was acknowledged|passes a fence check)", new Sabotage() {
             @Override
             public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
                 return real.list(wal, false);
@@ -128,6 +130,28 @@ class ReplicatedSabotageTest {
                                 .exceptionally(error -> new Replica.Contents(Replica.Standing.LOST, Map.of())));
             }
         }));
+    }
+
+    @Test
+    void findsThatAFenceCheckCountsANodeThatDoesNotConfirmIt() {
+        requireFound(
+                1,
+                "passes a fence check",
+                withReplicas(real -> lying(Replicas.class, real, "call", arguments -> {
+                    @SuppressWarnings("unchecked")
+                    var request = (Function<Replica, CompletableFuture<Object>>) arguments[1];
+                    return real.call(
+                            (Integer) arguments[0],
+                            replica -> request.apply(lying(
+                                    Replica.class,
+                                    replica,
+                                    "checkFence",
+                                    key -> replica.checkFence((Replica.Key) key[0])
+                                            .exceptionallyCompose(error ->
+                                                    FreshetException.of(error).kind() == ErrorKind.FENCED
+                                                            ? CompletableFuture.failedFuture(error)
+                                                            : CompletableFuture.completedFuture(null)))));
+                })));
     }
 
     @Test

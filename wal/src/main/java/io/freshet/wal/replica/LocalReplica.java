@@ -116,6 +116,14 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
+    public CompletableFuture<Void> checkFence(Key wal) {
+        return enqueue(0, result -> {
+            open().requireWritable(wal);
+            result.complete(null);
+        });
+    }
+
+    @Override
     public CompletableFuture<Contents> list(Key wal, boolean fences) {
         return submit(open -> open.list(wal, fences));
     }

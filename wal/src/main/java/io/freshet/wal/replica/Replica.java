@@ -20,6 +20,9 @@ public interface Replica {
      */
     CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body);
 
+    /** Completes if the replica has had no fence under this mark, and otherwise fails like a put. A node of version 0.5 rejects it. */
+    CompletableFuture<Void> checkFence(Key wal);
+
     /** @param fences whether to reject all further puts. Only then does the response prove that a slot was not confirmed */
     CompletableFuture<Contents> list(Key wal, boolean fences);
 

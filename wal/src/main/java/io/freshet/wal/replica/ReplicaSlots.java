@@ -56,6 +56,10 @@ public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) imple
         return replicas.call(nodeId, replica -> replica.list(wal, false));
     }
 
+    CompletableFuture<Void> checkFence() {
+        return replicas.call(nodeId, replica -> replica.checkFence(wal));
+    }
+
     public CompletableFuture<Replica.Contents> fence() {
         return replicas.call(nodeId, replica -> replica.list(wal, true));
     }

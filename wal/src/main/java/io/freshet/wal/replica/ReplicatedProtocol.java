@@ -6,6 +6,7 @@ import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.slot.EndRule;
+import io.freshet.wal.slot.FenceSearch;
 import io.freshet.wal.slot.LaneRetries;
 import io.freshet.wal.slot.QuorumSlots;
 import io.freshet.wal.slot.SlotFormat;
@@ -47,6 +48,11 @@ public record ReplicatedProtocol(Replicas replicas, ObjectStore main, RestoreGra
     @Override
     public Optional<StoreWatch> watch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane) {
         return Optional.of(new ReplicaWatch(parts, replicas, main, placement, lane));
+    }
+
+    @Override
+    public Optional<FenceSearch> fenceSearch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane) {
+        return Optional.of(new ReplicaFenceSearch(parts, lane));
     }
 
     @Override

@@ -111,12 +111,11 @@ public final class S3Wal implements WriteAheadLog {
                 metrics,
                 config.flight().minHedgeDelayMs());
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
-        this.lane = new SlotLane(parts, entries, pendingBytes, opened.proof());
+        this.lane = new SlotLane(parts, uploadLimits, entries, pendingBytes, opened.proof());
         this.watch = protocol.watch(parts, opened.placement(), lane).orElse(null);
-        this.fenceCheck = isExpress()
-                ? null
-                : new FenceCheck(
-                        key, lane, stores.main(), stores.onlyStoreOf(opened.placement()), retries, services.clock());
+        this.fenceCheck = protocol.fenceSearch(parts, opened.placement(), lane)
+                .map(search -> new FenceCheck(search, lane.fenceWatch(), services.clock()))
+                .orElse(null);
         if (watch != null) {
             watch.start();
         }
@@ -293,7 +292,7 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     /**
-     * Completes with true if no other process had fenced this WAL when this method was called, and with false if that cannot be
+     * Completes with true if no takeover had ended this WAL when this method was called, and with false if that cannot be
      * proved, which it never can for an express WAL or in a store that has lost its contents. A fence that is found becomes the
      * {@link #failure()}.
      *
@@ -301,11 +300,16 @@ public final class S3Wal implements WriteAheadLog {
      * @param unfencedAtWallMs the same time on the wall clock
      */
     public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
-        return fenceCheck == null || (watch != null && watch.isDegraded())
+        return fenceCheck == null || (watch != null && !isExpress() && watch.isDegraded())
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.completedFuture(new FenceWatch.Proof(unfencedAtNs, unfencedAtWallMs))
                         .thenComposeAsync(fenceCheck::run, tasks)
                         .exceptionally(error -> false);
+    }
+
+    @Override
+    public boolean isGuardedByFence() {
+        return fenceCheck != null;
     }
 
     /** The three stores of an express WAL; empty for other WALs. */

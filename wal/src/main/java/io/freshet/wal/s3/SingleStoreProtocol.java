@@ -7,6 +7,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.wal.express.MarkWatch;
 import io.freshet.wal.slot.BucketStore;
 import io.freshet.wal.slot.EndRule;
+import io.freshet.wal.slot.FenceSearch;
 import io.freshet.wal.slot.LaneRetries;
 import io.freshet.wal.slot.SlotFormat;
 import io.freshet.wal.slot.SlotLane;
@@ -27,6 +28,17 @@ record SingleStoreProtocol(WalStores buckets) implements SlotProtocol {
     @Override
     public Optional<StoreWatch> watch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane) {
         return placement.isMain() ? Optional.empty() : Optional.of(new MarkWatch(parts, buckets, placement, lane));
+    }
+
+    @Override
+    public Optional<FenceSearch> fenceSearch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane) {
+        WalKey wal = new WalKey(parts.config().brokerId(), parts.config().brokerEpoch());
+        return Optional.of(new SlotFenceSearch(
+                wal,
+                lane,
+                buckets.main(),
+                buckets.onlyStoreOf(placement),
+                parts.slots().retries()));
     }
 
     @Override

@@ -15,10 +15,13 @@ import org.slf4j.LoggerFactory;
  */
 final class SlotIds {
     private static final Logger LOG = LoggerFactory.getLogger(SlotIds.class);
-    private static final int RANGE = 1 << 17;
+    private static final int MIN_STOCK = 1 << 16;
+
+    /** The quorum reserves no more at once. */
+    private static final int MAX_RANGE = 1_000_000;
 
     /** The WAL can write this many slots while the quorum is unavailable. */
-    private static final int LOW = 1 << 16;
+    private final int stock;
 
     private final WalRegistry registry;
     private final SerialTasks tasks;
@@ -31,8 +34,17 @@ final class SlotIds {
     private boolean isRequestInFlight;
     private int failures;
 
-    /** {@code onFenced} is called when the quorum rejects this registration. */
-    SlotIds(WalRegistry registry, SerialTasks tasks, LaneRetries retries, Consumer<FreshetException> onFenced) {
+    /**
+     * @param wantedStock the number of slots that should not need the quorum
+     * @param onFenced called when the quorum rejects this registration
+     */
+    SlotIds(
+            WalRegistry registry,
+            long wantedStock,
+            SerialTasks tasks,
+            LaneRetries retries,
+            Consumer<FreshetException> onFenced) {
+        this.stock = (int) Math.min(MAX_RANGE, Math.max(MIN_STOCK, wantedStock));
         this.registry = registry;
         this.tasks = tasks;
         this.retries = retries;
@@ -46,7 +58,7 @@ final class SlotIds {
             end = reserveEnd;
             reserveFirst = reserveEnd;
         }
-        if (end - next + (reserveEnd - reserveFirst) < LOW) {
+        if (end - next + (reserveEnd - reserveFirst) < stock) {
             request();
         }
         return next < end;
@@ -66,7 +78,7 @@ final class SlotIds {
             return;
         }
         isRequestInFlight = true;
-        RetryLoop.start(() -> registry.reserveObjectIds(RANGE))
+        RetryLoop.start(() -> registry.reserveObjectIds(Math.min(MAX_RANGE, 2 * stock)))
                 .whenComplete((range, error) -> tasks.execute(() -> {
                     if (error == null) {
                         isRequestInFlight = false;

@@ -32,7 +32,14 @@ public final class SlotLane implements SlotWrite.Listener {
     /** From this size, waking another thread costs little compared with a slot's checksums. */
     private static final int LARGE_SLOT_BYTES = 1 << 20;
 
+    /** The minimum time between small slots while trims are overdue. */
+    private static final long SPARING_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Trims are overdue when the WAL has this many times the slots that start an upload. */
+    private static final int OVERDUE_FACTOR = 3;
+
     private final Parts parts;
+    private final SlotProtocol.UploadLimits limits;
     private final S3WalConfig config;
     private final Queue<WalEntry> entries;
     private final OpenBatch batch;
@@ -46,6 +53,7 @@ public final class SlotLane implements SlotWrite.Listener {
     private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
     private long inFlightBytes;
     private long nextSlot;
+    private long launchedAtNs;
     private Scheduler.@Nullable Cancellable timer;
     private long timerDueNs;
     private boolean isProving;
@@ -76,8 +84,14 @@ public final class SlotLane implements SlotWrite.Listener {
     }
 
     /** @param opened the last time at which the WAL was known not to be fenced */
-    public SlotLane(Parts parts, Queue<WalEntry> entries, LongAdder pendingBytes, FenceWatch.Proof opened) {
+    public SlotLane(
+            Parts parts,
+            SlotProtocol.UploadLimits limits,
+            Queue<WalEntry> entries,
+            LongAdder pendingBytes,
+            FenceWatch.Proof opened) {
         this.parts = parts;
+        this.limits = limits;
         this.config = parts.config;
         this.entries = entries;
         this.batch = new OpenBatch(entries, config.batching().maxBytes());
@@ -85,9 +99,14 @@ public final class SlotLane implements SlotWrite.Listener {
         this.pacer = new BatchPacer(config.batching(), now());
         this.expedited = new ExpeditedSlots(config.batching(), now());
         this.fenceWatch = new FenceWatch(parts.services.clock(), config.proofLimitMs(), opened);
-        this.ids = new SlotIds(parts.registry, parts.slots.tasks(), parts.slots.retries(), this::fail);
+        this.ids = new SlotIds(parts.registry, maxSlots(), parts.slots.tasks(), parts.slots.retries(), this::fail);
         this.stallLoggedAtNs = now() - STALL_LOG_PERIOD_NS;
         ids.prepare();
+    }
+
+    /** The number of slots that fill the WAL, however small they are; 0 if only their bytes count. */
+    private long maxSlots() {
+        return limits.minSlotBytes() == 0 ? 0 : config.capacityBytes() / limits.minSlotBytes();
     }
 
     private String name() {
@@ -118,7 +137,7 @@ public final class SlotLane implements SlotWrite.Listener {
         }
         while (isBatchReady()) {
             long nowNs = now();
-            long lingerNs = isClosing || isHurried ? 0 : lingerNs(nowNs);
+            long lingerNs = isClosing || isHurried ? 0 : Math.max(lingerNs(nowNs), sparingNs(nowNs));
             long delayNs = inFlight.isEmpty()
                     ? Math.min(
                             lingerNs,
@@ -151,6 +170,12 @@ public final class SlotLane implements SlotWrite.Listener {
                 batch.isFull(),
                 inFlight.isEmpty(),
                 parts.slots.targets().medianNs());
+    }
+
+    /** A small slot takes as much space as one of the minimum size, so the WAL lasts longer without trims if entries share slots. */
+    private long sparingNs(long nowNs) {
+        boolean isOverdue = ackedSlots - parts.trimmer.startLsn() >= (long) OVERDUE_FACTOR * limits.slots();
+        return isOverdue && batch.sizeBytes() < limits.minSlotBytes() ? launchedAtNs + SPARING_PERIOD_NS - nowNs : 0;
     }
 
     private boolean isBatchReady() {
@@ -197,6 +222,7 @@ public final class SlotLane implements SlotWrite.Listener {
         }
         batch.close();
         pacer.closed(nowNs);
+        launchedAtNs = nowNs;
         parts.slots.metrics().closed(nowNs - openedAtNs);
         nextSlot++;
         inFlight.add(slot);
@@ -406,6 +432,11 @@ public final class SlotLane implements SlotWrite.Listener {
 
     public long lastExpeditedSlot() {
         return lastExpeditedSlot;
+    }
+
+    /** False after a failure, and after the shutdown. */
+    public boolean isRunning() {
+        return failure == null && !hasEnded;
     }
 
     boolean hasEnded() {

@@ -15,6 +15,11 @@ public interface SlotProtocol {
     /** Empty if the slots are in the cluster's object store. */
     Optional<StoreWatch> watch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane);
 
+    /** Empty if the fences alone do not stop the owner, so that it needs its lease. */
+    default Optional<FenceSearch> fenceSearch(SlotLane.Parts parts, WalPlacement placement, SlotLane lane) {
+        return Optional.empty();
+    }
+
     UploadLimits uploadLimits();
 
     /** Reads the slots of a sealed WAL. */

@@ -180,10 +180,11 @@ public abstract class StoreWatch {
         return parts.trimmer().startLsn() >= neededUntil(store);
     }
 
-    /** Admitting a store needs the cluster's object store, so a withdrawal during its outage would stop writes until it ends. */
+    /** Admitting a store needs the cluster's object store and the quorum, so a withdrawal during an outage would stop writes until it ends. */
     private void withdrawIfMainResponds() {
         isProbing = true;
         RetryLoop.start(() -> main.stat(ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch())))
+                .thenCompose(stat -> parts.registry().refreshed(wal.brokerId(), wal.brokerEpoch()))
                 .whenComplete((stat, error) -> parts.slots().tasks().execute(() -> {
                     isProbing = false;
                     if (error == null && !isStopped() && blocksFailover() && isWithdrawalDue()) {

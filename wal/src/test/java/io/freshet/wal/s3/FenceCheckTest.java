@@ -91,12 +91,17 @@ class FenceCheckTest {
         // As a broker without a lease does, it writes for as long as its checks succeed.
         for (CompletableFuture<Boolean> check = begin(first); check.getNow(true); written++) {
             assertThat(written).as("the takeover never wins").isLessThan(2_000);
-            first.write(1, written, "r" + written);
+            cluster.runtime.await(first.append(1, written, "r" + written).lsn.exceptionally(stopped -> -1L));
             check = check.getNow(false) ? begin(first) : check;
         }
 
+        assertThat(first.wal().failure())
+                .as("another WAL could extend its lease")
+                .isPresent();
+
         cluster.bucket.network = (op, key) -> Fate.after(10, 10);
         cluster.runtime.await(second.opening);
-        assertThat(second.recovered).hasSize(written);
+        assertThat(second.recovered).hasSizeBetween((int) first.wal().endLsn(), written);
+        assertThat(first.wal().endLsn()).isGreaterThanOrEqualTo(written - 1);
     }
 }

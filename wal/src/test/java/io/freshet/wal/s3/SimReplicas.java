@@ -128,6 +128,11 @@ final class SimReplicas implements Replicas {
         }
 
         @Override
+        public CompletableFuture<Void> checkFence(Key wal) {
+            return real.checkFence(wal);
+        }
+
+        @Override
         public CompletableFuture<Contents> list(Key wal, boolean fences) {
             return real.list(wal, fences);
         }

@@ -209,7 +209,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 "quorum",
                 "",
                 "The metadata quorum has no reachable leader",
-                "Restart the voters. Without a leader, brokers reject reads and writes when their leases expire");
+                "Restart the voters. Without a leader, nothing fails over, and writes stop when a WAL is full, or at once on a block or express WAL");
     }
 
     CompletableFuture<List<Problem>> mirror() {

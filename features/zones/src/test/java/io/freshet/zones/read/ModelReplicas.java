@@ -66,6 +66,11 @@ final class ModelReplicas implements Replicas {
         }
 
         @Override
+        public CompletableFuture<Void> checkFence(Key wal) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Contents> list(Key wal, boolean fences) {
             throw new UnsupportedOperationException();
         }
