@@ -50,7 +50,7 @@ import io.freshet.objectstore.WalStorePool;
 import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.ReservedPorts;
 import io.freshet.server.admission.MetadataBootstrap;
-import io.freshet.server.admission.StoreAdmission;
+import io.freshet.server.admission.StoreStart;
 import io.freshet.server.damage.ObjectAudit;
 import io.freshet.server.damage.RepairRoutes;
 import io.freshet.server.damage.TopicRestoreRoutes;
@@ -65,7 +65,6 @@ import io.freshet.server.health.StoreReachability;
 import io.freshet.server.inspect.BalanceQueries;
 import io.freshet.server.inspect.StorageQueries;
 import io.freshet.server.inspect.StorageResponses;
-import io.freshet.server.lifecycle.BackgroundOpen;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.LastUpload;
@@ -148,6 +147,7 @@ final class BrokerWiring {
             ObjectStore store,
             StoreMark mark,
             WalStores walStores,
+            StoreStart storeStart,
             FencingHealth fencing,
             boolean offersReplica) {}
 
@@ -175,16 +175,14 @@ final class BrokerWiring {
         MetadataNodes.loadAhead();
         MetadataBootstrap home = new MetadataBootstrap(config, runtime);
         home.requireUsable(mayFormat);
-        BackgroundOpen<StorageWiring.OpenedStore> earlyStore =
-                BackgroundOpen.start("freshet-start-store", () -> storageWiring.openStore(mayFormat));
-        opened.add("object store of a failed start", earlyStore);
-        opened.add("wait for the object store", storageWiring::stopRetrying);
+        StoreStart storeStart = StoreStart.begin(new StoreStart.Parts(
+                config, runtime, storageWiring, home, mayFormat, incarnations.isRejoining(), opened));
         HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
         Security security = openSecurity();
 
         BlockWalStart blockWal = opened.add("WAL of a failed start", new BlockWalStart(config, runtime, walDevices));
 
-        Quorum quorum = loadMetadata(home, earlyStore, mayFormat);
+        Quorum quorum = loadMetadata(storeStart);
         WalWiring wal =
                 new WalWiring(config, runtime, walDevices, reason -> readiness.phase(RECOVERING + ": " + reason));
         JmxWiring jmx = JmxWiring.start(config, runtime, quorum.wiring, quorum.node, http.metrics(), opened);
@@ -265,7 +263,7 @@ final class BrokerWiring {
         watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
         failover.logWhenItApplies();
         http.complete();
-        addChecks(nodeCheck, lease, streams, wal, quorum.fencing);
+        addChecks(nodeCheck, lease, streams, wal, quorum);
         readiness.ready();
         return new Wired(
                 quorum.node,
@@ -292,30 +290,27 @@ final class BrokerWiring {
         return new Security(tokens, users, listeners);
     }
 
-    private Quorum loadMetadata(
-            MetadataBootstrap home, BackgroundOpen<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
+    private Quorum loadMetadata(StoreStart storeStart) {
         MetadataWiring wiring = new MetadataWiring(config, runtime, endOfService::mayRejoin);
         readiness.phase("checking the object store");
-        StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
+        Optional<MirrorSettings> mirror = storeStart.prepare();
         WalStorePool pool = opened.add("WAL stores", storageWiring.openWalStores());
-        StoreAdmission admission = new StoreAdmission(config, runtime, storageWiring, found);
-        Optional<MirrorSettings> mirror =
-                storageWiring.retried(() -> home.prepare(found.store(), admission, mayFormat));
         readiness.phase("opening the metadata directory");
-        QuorumNode node = wiring.start(mirror, readiness, opened);
-        StoreMark mark = admission.admit(node);
+        QuorumNode node = wiring.start(mirror, readiness, storeStart.rejection(), opened);
         Optional<DefaultWal> defaultWal = DefaultWal.of(node.image().configs());
         WalSelection selection =
                 WalSelection.resolve(config, defaultWal, node.voterIds().size());
         config = selection.config();
         selection.notice().ifPresent(notice -> runtime.health().add(() -> List.of(notice)));
+        StoreMark mark = storeStart.admit(node, config.wal());
+        storeStart.rejection().thenAccept(endOfService::end);
         if (config.wal().isReplicatedByDefault()) {
             node.useReplicatedWal();
         }
         wiring.brokerConfigs().useClusterDefaults(config.kafka());
         long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
-        ObjectStore store = new MarkingStore(found.store(), config.nodeId(), orphanGraceMs, runtime.clock());
+        ObjectStore store = new MarkingStore(storeStart.store(), config.nodeId(), orphanGraceMs, runtime.clock());
         WalStoreOwner owner = new WalStoreOwner(
                 node.clusterId(), mark.storeId(), () -> node.manifests().wals());
         WalStores walStores = new WalStores(
@@ -326,7 +321,8 @@ final class BrokerWiring {
                 store,
                 mark,
                 walStores,
-                new FencingHealth(config.wal(), found.store(), pool::open),
+                storeStart,
+                new FencingHealth(config.wal(), storeStart::fencingProblem, pool::open),
                 selection.offersReplica(defaultWal));
     }
 
@@ -421,8 +417,14 @@ final class BrokerWiring {
             KafkaWiring kafka,
             HttpWiring http) {
         readiness.phase("opening partitions");
-        Partitions partitions =
-                kafka.start(manifests, streams, registration.brokerEpoch, quorum.store, quotaCallback, opened);
+        Partitions partitions = kafka.start(
+                manifests,
+                streams,
+                registration.brokerEpoch,
+                quorum.store,
+                () -> quorum.storeStart.obstacle().isPresent(),
+                quotaCallback,
+                opened);
         GroupLags lags = new MetricsWiring(config, runtime, kafka.beans())
                 .start(http.metrics(), quorum.node, kafka, partitions, streams, opened);
         quorum.wiring.registerQuorumApis(kafka.router());
@@ -443,7 +445,8 @@ final class BrokerWiring {
                 new FeatureContext.Services(
                         runtime.clock(), runtime.scheduler(), runtime.randomness(), runtime.meters()),
                 quorum.node,
-                new FeatureContext.Storage(quorum.store, quorum.walStores, streams, registration.brokerEpoch),
+                new FeatureContext.Storage(
+                        quorum.store, quorum.storeStart::obstacle, quorum.walStores, streams, registration.brokerEpoch),
                 new FeatureContext.Topics(
                         partitions,
                         new AllPartitionsServed(registration.membership.lease(), partitions::open, runtime.clock()),
@@ -554,14 +557,14 @@ final class BrokerWiring {
     }
 
     private void addChecks(
-            HealthChecks.Check node, LeaseHealth lease, StreamStorage streams, WalWiring wal, FencingHealth fencing) {
+            HealthChecks.Check node, LeaseHealth lease, StreamStorage streams, WalWiring wal, Quorum quorum) {
         HealthChecks health = runtime.health();
         health.addOverriding(endOfService::problems);
         health.add(() -> lease.isServingWithoutQuorum() ? List.of() : node.problems());
         health.add(lease::problems);
-        health.add(new StorageHealth(streams, lease)::problems);
+        health.add(new StorageHealth(streams, lease, config.wal(), quorum.storeStart::obstacle)::problems);
         health.add(wal::problems);
-        health.add(fencing::problems);
+        health.add(quorum.fencing::problems);
         config.wal()
                 .uris()
                 .sharedZoneWarning()

@@ -123,6 +123,14 @@ record IsolationWiring(
         return WriteProbe.atLeast(1, others().stream().map(this::query).toList());
     }
 
+    @Override
+    public CompletableFuture<Boolean> sharesOutage() {
+        return reach.canServeWithoutStore()
+                .thenCompose(canServe -> canServe
+                        ? anotherReachesStore().thenApply(isReached -> !isReached)
+                        : CompletableFuture.completedFuture(false));
+    }
+
     /** Only a broker that can write to the same WAL stores could take over. */
     private CompletableFuture<Boolean> query(int brokerId) {
         List<String> own = walLocations();

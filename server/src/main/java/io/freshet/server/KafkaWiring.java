@@ -76,6 +76,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
@@ -243,6 +244,7 @@ final class KafkaWiring {
             StreamStorage streams,
             long brokerEpoch,
             ObjectStore store,
+            BooleanSupplier lacksStore,
             Optional<ClientQuotaCallback> quotaCallback,
             OpenedParts opened) {
         MetadataNode metadata = manifests.node();
@@ -288,7 +290,7 @@ final class KafkaWiring {
                 "Opening partitions",
                 OPEN_TIMEOUT,
                 () -> partitions.open().size() + (long) slotsRead.count(),
-                new OpenPartitionsWatch(config.nodeId(), metadata, partitions, runtime).future());
+                new OpenPartitionsWatch(config.nodeId(), metadata, partitions, lacksStore, runtime).future());
         Metrics kafkaMetrics = opened.add("kafka metrics", new Metrics());
         jmx.reporters().add(kafkaMetrics);
         MetricsRegistry yammer = new MetricsRegistry();

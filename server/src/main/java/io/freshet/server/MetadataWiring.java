@@ -23,6 +23,7 @@ import io.freshet.broker.health.NodeReport;
 import io.freshet.broker.health.Problem;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
+import io.freshet.common.FreshetException;
 import io.freshet.common.proxy.ProxyFallback;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Randomness;
@@ -104,6 +105,7 @@ public final class MetadataWiring {
     private static final int REGISTRATION_TRIES = 30;
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration BRIEF_FLUSH_TIMEOUT = Duration.ofMillis(1_500);
 
     private final ServerConfig config;
     private final QuorumSettings quorum;
@@ -161,9 +163,20 @@ public final class MetadataWiring {
      * outlives it.
      */
     public QuorumNode start(Optional<MirrorSettings> mirror, Readiness readiness, OpenedParts opened) {
+        return start(mirror, readiness, new CompletableFuture<>(), opened);
+    }
+
+    /** @param failure ends the wait for the leader, and is thrown */
+    QuorumNode start(
+            Optional<MirrorSettings> mirror,
+            Readiness readiness,
+            CompletableFuture<FreshetException> failure,
+            OpenedParts opened) {
         QuorumNode node = launch(mirror, readiness.liveness(), opened);
         readiness.phase("waiting for the metadata quorum's leader, and replaying the metadata log");
-        Waiting.whileProgressing("the connection to the metadata quorum", QUORUM_TIMEOUT, node::progress, node.ready());
+        CompletableFuture<Void> ready = node.ready().copy();
+        failure.thenAccept(ready::completeExceptionally);
+        Waiting.whileProgressing("the connection to the metadata quorum", QUORUM_TIMEOUT, node::progress, ready);
         readiness.phase("waiting for the authorizer to start");
         permissions.awaitLoaded(QUORUM_TIMEOUT);
         return node;
@@ -246,7 +259,7 @@ public final class MetadataWiring {
         }
         opened.add("metadata mirror", () -> {
             if (!node.fault().isDone()) { // a node that has failed has reported why
-                Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror());
+                flushMirror(node);
             }
         });
         return node;
@@ -270,6 +283,15 @@ public final class MetadataWiring {
                 .flatMap(local -> local.load().shortage().stream())
                 .map(shortage -> SlowDisk.problem(id, shortage))
                 .toList());
+    }
+
+    /** A cluster on the replicated WAL runs without the store, so its next leader may write the rest. */
+    private static void flushMirror(QuorumNode node) {
+        if (node.manifests().wals().stream().anyMatch(wal -> wal.placement().isReplicated())) {
+            Waiting.forAMoment(BRIEF_FLUSH_TIMEOUT, node.flushMirror());
+        } else {
+            Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror());
+        }
     }
 
     private List<String> allFaults() {

@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ public final class StorageWiring {
     private final NodeRuntime runtime;
     private final StoreWait storeWait;
     private volatile boolean mayBeWrongUri;
+    private volatile @Nullable Predicate<FreshetException> isOutage;
 
     StorageWiring(ServerConfig config, NodeRuntime runtime) {
         this.config = config;
@@ -71,7 +73,7 @@ public final class StorageWiring {
      * Opens the store and reads whose it is. What every start relies on is proved here, with writes of its own that it removes, if the
      * store names the cluster of this directory; else when the store is known to be this cluster's ({@link StoreAdmission}).
      */
-    OpenedStore openStore(boolean mayFormat) {
+    public OpenedStore openStore(boolean mayFormat) {
         mayBeWrongUri = mayFormat && !MetadataFormat.isFormatted(config.metadataDirectory());
         retried(() -> {
             ClusterOrigin.selectRoutes(config.storageUri());
@@ -88,10 +90,23 @@ public final class StorageWiring {
 
     /** Waits out transient errors of a remote store, except before its first response to a new {@code freshet up}. */
     public <T> T retried(Supplier<T> step) {
+        if (isOutage != null) {
+            return storeWait.retryIndefinitely(step, isOutage);
+        }
         return config.storageUri().startsWith("file:") ? step.get() : storeWait.retry(step, () -> !mayBeWrongUri);
     }
 
-    void stopRetrying() {
+    /**
+     * Removes the time limit of {@link #retried}, for a start that does not wait for the store.
+     *
+     * @param hasWorked whether this process has used the store, so that a missing bucket or permission is an outage too
+     */
+    public void retryIndefinitely(boolean hasWorked) {
+        isOutage = error -> StoreWait.isTransient(error)
+                || (hasWorked && (error.kind() == ErrorKind.MISSING || error.kind() == ErrorKind.DENIED));
+    }
+
+    public void stopRetrying() {
         storeWait.close();
     }
 

@@ -8,6 +8,7 @@ import io.freshet.objectstore.http.ConnectionErrors;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,8 @@ final class StoreWait implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final Duration BACKOFF = Duration.ofSeconds(1);
+
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
     private final Clock clock;
     private final Consumer<Duration> pause;
@@ -51,7 +54,26 @@ final class StoreWait implements AutoCloseable {
         }
     }
 
-    private static boolean isTransient(FreshetException error) {
+    /** As {@link #retry} without a time limit, for a broker that runs meanwhile. */
+    <T> T retryIndefinitely(Supplier<T> step, Predicate<FreshetException> isOutage) {
+        long warnAtNanos = clock.nanoTime();
+        while (true) {
+            try {
+                return step.get();
+            } catch (FreshetException e) {
+                if (!isOutage.test(e) || isClosed || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (clock.nanoTime() - warnAtNanos >= 0) {
+                    warnAtNanos = clock.nanoTime() + WARNING_INTERVAL.toNanos();
+                    LOG.warn("Cannot use the object store yet; will retry: {}", e.getMessage());
+                }
+                pause.accept(BACKOFF);
+            }
+        }
+    }
+
+    static boolean isTransient(FreshetException error) {
         return (error.kind().isRetriable() || error.kind() == ErrorKind.INDETERMINATE)
                 && !ConnectionErrors.isCertificateRejected(error);
     }

@@ -14,6 +14,7 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.server.health.StorageHealth;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.WalDevices;
@@ -138,9 +139,7 @@ public final class WalWiring {
     /** An outage of two stores affects all brokers, so it must not take them out of service if their topics use another WAL by default. */
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        stall(WalKeys.S3)
-                .ifPresent(what -> problems.add(
-                        Problem.unready("s3_wal", what, "Check the object store, and this broker's access to it")));
+        stall(WalKeys.S3).ifPresent(what -> problems.add(StorageHealth.ofStore(settings, "s3_wal", what)));
         S3Wal express = expressWal();
         Optional<String> stall = stall(WalKeys.EXPRESS);
         String advice = settings.isReplicated()

@@ -19,6 +19,7 @@ import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.retention.RetentionGuards;
 import io.freshet.broker.share.ShareStarts;
 import io.freshet.broker.traffic.TrafficByTopic;
+import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
@@ -30,6 +31,7 @@ import io.freshet.storage.StreamStorage;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -56,10 +58,16 @@ public record FeatureContext(
     /**
      * Where this broker stores records.
      *
+     * @param storeObstacle why {@code store} may not be used yet; a feature that opens the same store with its own client must check it
      * @param walStores opens the stores in the placement of any broker's WAL
      * @param brokerEpoch identifies this registration of the broker, and its S3 WAL
      */
-    public record Storage(ObjectStore store, WalStores walStores, StreamStorage streams, long brokerEpoch) {}
+    public record Storage(
+            ObjectStore store,
+            Supplier<Optional<FreshetException>> storeObstacle,
+            WalStores walStores,
+            StreamStorage streams,
+            long brokerEpoch) {}
 
     /**
      * The partitions that this broker leads.

@@ -126,6 +126,9 @@ final class LazyTableService implements AutoCloseable {
 
     private TableService startOnce() {
         if (service == null) {
+            context.storage().storeObstacle().get().ifPresent(error -> {
+                throw error; // the service opens the store with its own clients
+            });
             ServerConfig config = context.config();
             TableHost host = host();
             recordStores(host);

@@ -114,6 +114,11 @@ public final class MetadataBootstrap {
         return mode;
     }
 
+    /** Whether the directory exists and its quorum has another voter, so that {@link #prepare} does not read the mirror. */
+    boolean isOneOfSeveral() {
+        return MetadataFormat.isFormatted(config.metadataDirectory()) && mode() != MirrorMode.SYNC && !isAlone();
+    }
+
     private boolean isAlone() {
         QuorumSettings quorum = config.quorum();
         if (!quorum.isController() || !quorum.isBroker()) {

@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Accepts or rejects the object store at startup, before anything is written to it. The store must belong to this cluster and contain the
- * newest objects known to the quorum. Runs on the startup thread and blocks it.
+ * newest objects known to the quorum. Blocks; used by one thread.
  */
 public final class StoreAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(StoreAdmission.class);

@@ -8,16 +8,19 @@ import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.FencingStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Reports the stores that fail the fencing check, even while no write waits for them. Thread-safe. */
-public record FencingHealth(WalSettings settings, FencingStore main, Function<String, FencingStore> walStores) {
+public record FencingHealth(
+        WalSettings settings, Supplier<Optional<String>> main, Function<String, FencingStore> walStores) {
     public List<Problem> problems() {
         String advice =
                 "Use a store that supports conditional writes, and check any proxy in front of it. See docs/operations/object-store.md";
         List<String> stopping = stopping();
-        return Stream.concat(main.problem().stream(), failures(settings.uris().all()).stream())
+        return Stream.concat(main.get().stream(), failures(settings.uris().all()).stream())
                 .distinct()
                 .map(what -> stopping.contains(what)
                         ? Problem.unready("fencing", what, advice)
@@ -28,9 +31,9 @@ public record FencingHealth(WalSettings settings, FencingStore main, Function<St
     /** The failures that make the broker unready: as in {@link WalWiring#problems}, those that stop its S3 WAL or its default WAL. */
     private List<String> stopping() {
         List<String> problems = new ArrayList<>();
-        if (settings.runs(WalKeys.S3)) {
+        if (settings.runs(WalKeys.S3) && !settings.isReplicatedByDefault()) {
             List<String> uris = settings.urisOf(WalKeys.S3);
-            problems.addAll(uris.isEmpty() ? main.problem().stream().toList() : failures(uris));
+            problems.addAll(uris.isEmpty() ? main.get().stream().toList() : failures(uris));
         }
         if (settings.defaultLane().equals(WalKeys.EXPRESS)) {
             List<String> failures = failures(settings.urisOf(WalKeys.EXPRESS));

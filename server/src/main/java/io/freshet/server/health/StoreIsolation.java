@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides when a broker that cannot reach the object store releases its partitions, and when it returns. The store is probed only after a
  * sign of trouble. The broker leaves when, for a whole timeout, it makes no progress, all of its probes fail, and each time another
- * broker's probe succeeds. It returns when all of its probes succeed for a whole timeout, so an intermittent connection does not move
+ * broker's probe succeeds. It returns when its probes succeed, or it only shares an outage, for a whole timeout, so an intermittent connection does not move
  * partitions back and forth. State is guarded by this object's lock.
  */
 public final class StoreIsolation implements AutoCloseable {
@@ -46,6 +46,9 @@ public final class StoreIsolation implements AutoCloseable {
         CompletableFuture<Boolean> reachesStore();
 
         CompletableFuture<Boolean> anotherReachesStore();
+
+        /** Whether the broker could serve without the object store, and no other broker reaches it either. */
+        CompletableFuture<Boolean> sharesOutage();
 
         void leave();
 
@@ -83,10 +86,10 @@ public final class StoreIsolation implements AutoCloseable {
 
     private synchronized void probed(boolean isReached) {
         lastProbeFailed = !isReached;
-        if (hasLeft) {
-            endRound(isReached);
-        } else if (isReached) {
-            endRound(false);
+        if (isReached) {
+            endRound(hasLeft);
+        } else if (hasLeft) {
+            broker.sharesOutage().thenAccept(this::endRound);
         } else {
             broker.anotherReachesStore().thenAccept(this::endRound);
         }

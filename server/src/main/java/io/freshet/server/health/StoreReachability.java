@@ -26,6 +26,7 @@ public final class StoreReachability {
     private final List<WriteProbe> s3;
     private final List<WriteProbe> express;
     private final ReplicaProbe replicas;
+    private final boolean isReplicatedByDefault;
     private final NodeRuntime runtime;
     private final WalWiring wal;
 
@@ -42,6 +43,7 @@ public final class StoreReachability {
         this.express =
                 config.wal().urisOf(WalKeys.EXPRESS).stream().map(probeOf).toList();
         this.replicas = new ReplicaProbe(stores.replicas(), runtime.scheduler());
+        this.isReplicatedByDefault = config.wal().isReplicatedByDefault();
         this.runtime = runtime;
         this.wal = wal;
         this.previous = sample();
@@ -70,6 +72,13 @@ public final class StoreReachability {
                     }
                     return failed.isEmpty();
                 });
+    }
+
+    /** Whether the broker's default is the replicated WAL, and enough replicas respond in time. Never fails. */
+    public CompletableFuture<Boolean> canServeWithoutStore() {
+        return isReplicatedByDefault
+                ? replicas.run().thenApply(Optional::isEmpty)
+                : CompletableFuture.completedFuture(false);
     }
 
     /** What the last probe that failed did not reach. */

@@ -23,6 +23,8 @@ public final class ControlledShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
     private static final Duration LOOK = Duration.ofMillis(50);
     private static final long SLOW_HANDOVER_MS = 5_000;
+    private static final String REPLICATED_ADVICE =
+            "The other brokers take them over after it has stopped, if the metadata quorum and the replicas of its WAL are available. Do not stop other nodes meanwhile";
     private static final String ADVICE =
             "If the object store or the metadata quorum is down, the partitions will be offline, and this broker cannot restart, until it is available again. Do not stop other brokers meanwhile";
 
@@ -54,7 +56,7 @@ public final class ControlledShutdown {
         }
         long beganNs = clock.nanoTime();
         Scheduler.Cancellable warning = scheduler.schedule(
-                SLOW_HANDOVER_MS, () -> LOG.warn("This broker has not handed over its partitions yet. {}", ADVICE));
+                SLOW_HANDOVER_MS, () -> LOG.warn("This broker has not handed over its partitions yet. {}", advice()));
         try {
             awaitHandover(timeout, membership.leave(), membership.lease(), clock);
             if (membership.isClosed()) {
@@ -65,11 +67,17 @@ public final class ControlledShutdown {
                     TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNs));
             return true;
         } catch (FreshetException e) {
-            LOG.warn("Shutting down although this broker still leads partitions: {}. {}", e.getMessage(), ADVICE);
+            LOG.warn("Shutting down although this broker still leads partitions: {}. {}", e.getMessage(), advice());
             return false;
         } finally {
             warning.cancel();
         }
+    }
+
+    private String advice() {
+        boolean isReplicated = metadata.manifests().wals(config.nodeId()).stream()
+                .anyMatch(wal -> wal.placement().isReplicated() && !wal.isSealed());
+        return isReplicated ? REPLICATED_ADVICE : ADVICE;
     }
 
     private boolean isAlone() {

@@ -19,6 +19,7 @@ class StoreIsolationTest implements StoreIsolation.Broker {
     private boolean canFailOver = true;
     private boolean reaches;
     private boolean anotherReaches = true;
+    private boolean canServeWithoutStore;
     private int probes;
 
     @Test
@@ -47,6 +48,18 @@ class StoreIsolationTest implements StoreIsolation.Broker {
         time.advance(10 * TIMEOUT_MS);
 
         assertThat(steps).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatCanServeWithoutTheStoreReturnsWhenTheOthersLoseItToo() {
+        canServeWithoutStore = true;
+        time.advance(10 * TIMEOUT_MS);
+        assertThat(steps).containsExactly("leave");
+
+        anotherReaches = false;
+        time.advance(2 * TIMEOUT_MS);
+
+        assertThat(steps).containsExactly("leave", "rejoin");
     }
 
     @Test
@@ -109,6 +122,11 @@ class StoreIsolationTest implements StoreIsolation.Broker {
     @Override
     public CompletableFuture<Boolean> anotherReachesStore() {
         return CompletableFuture.completedFuture(anotherReaches);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> sharesOutage() {
+        return CompletableFuture.completedFuture(canServeWithoutStore && !anotherReaches);
     }
 
     @Override
