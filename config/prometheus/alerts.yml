@@ -206,6 +206,13 @@ groups:
         annotations:
           summary: "Object compaction on {{ $labels.instance }} is {{ $value | humanize }} segments behind and is not catching up"
           description: The metadata grows with every upload. Check this broker's log and its storage.compaction settings, or add brokers.
+      - alert: FreshetStagingFillsDisks
+        expr: min(freshet_storage_staged_time_left_seconds) < 3600
+        for: 1m
+        labels: {severity: critical, check: staged}
+        annotations:
+          summary: "The object store does not accept uploads, and the disks of nodes have room for {{ $value | humanizeDuration }}"
+          description: Restore access to the object store, or enlarge the disks. Producers wait when the disks reach their reserve.
       - alert: FreshetDamagedObjects
         expr: freshet_storage_damaged_objects > 0
         for: 1m

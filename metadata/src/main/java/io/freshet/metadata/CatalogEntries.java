@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata;
 
+import io.freshet.common.stream.StagedObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,6 +36,30 @@ public final class CatalogEntries {
                 found.put(name, value);
             }
         });
+        return found;
+    }
+
+    public Optional<StagedObject> stagedObject(long objectId) {
+        String name = StagedObject.name(objectId);
+        return get(name).map(value -> StagedObject.decode(name, value));
+    }
+
+    /** Whether the object store may lack a committed object because it is on the disks of nodes. */
+    public boolean isStaged(long objectId) {
+        return stagedObject(objectId)
+                .filter(entry -> entry.state() == StagedObject.State.WRITTEN)
+                .isPresent();
+    }
+
+    /** In the order of their IDs. */
+    public List<StagedObject> stagedObjects() {
+        List<StagedObject> found = new ArrayList<>();
+        byName.forEach((name, value) -> {
+            if (name.startsWith(StagedObject.PREFIX)) {
+                found.add(StagedObject.decode(name, value));
+            }
+        });
+        found.sort(Comparator.comparingLong(StagedObject::objectId));
         return found;
     }
 

@@ -99,6 +99,9 @@ public final class FreshetVersion {
     /** {@code wal.lane=replicated} on topics, for which earlier releases would use the broker's default WAL. */
     public static final short REPLICATED_NAME = TAGGED_FIELDS;
 
+    /** Data objects on the disks of nodes during an outage of the object store. */
+    public static final short STAGED_OBJECTS = TAGGED_FIELDS;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, TAGGED_FIELDS);
 

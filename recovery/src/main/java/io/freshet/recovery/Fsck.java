@@ -107,6 +107,11 @@ public final class Fsck {
     private Report verify() {
         listener.progress(
                 "fsck: cluster " + overview.clusterId() + ", " + store.describe() + (deep ? ", reading all data" : ""));
+        if (overview.stagedObjects() > 0) {
+            findings.warn(
+                    overview.stagedObjects()
+                            + " objects wait for the store on the disks of nodes, and are not verified; run fsck again when freshet status no longer reports them");
+        }
         node.forEachObjectPage(this::checkObjects);
         listener.progress("fsck: " + objects + " objects verified; checking the manifests");
         node.forEachStream(this::checkStream);

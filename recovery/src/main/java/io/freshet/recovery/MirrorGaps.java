@@ -47,6 +47,7 @@ final class MirrorGaps {
     private final Map<Long, NavigableMap<Long, Long>> blockUploads = new TreeMap<>();
 
     private final boolean wasTurnedOff;
+    private final boolean hasStaged;
     private long liveObjectsFound;
     private long uncommittedObjects;
 
@@ -57,6 +58,7 @@ final class MirrorGaps {
         this.manifests = state.manifests();
         this.nextStreamId = state.nextStreamId();
         this.wasTurnedOff = state.wasTurnedOff();
+        this.hasStaged = !state.catalog().stagedObjects().isEmpty();
     }
 
     /**
@@ -103,7 +105,10 @@ final class MirrorGaps {
         }
         lostEnds.forEach((streamId, end) -> losses.add(describe(streamId, end)));
         if (missing > 0) {
-            losses.add(missing + " objects that the mirror refers to are not in the store");
+            losses.add(missing + " objects that the mirror refers to are not in the store"
+                    + (hasStaged
+                            ? "; see docs/operations/restore.md#staged-objects for those on the disks of nodes"
+                            : ""));
         }
         return new Result(wals.slots(), uncommittedObjects, losses, risks, mayHaveStalled, wals.missingSlots());
     }

@@ -66,7 +66,8 @@ final class BrokerListeners implements AutoCloseable {
 
     private boolean holdsRecords() {
         return !node.fault().isDone()
-                && !ReplicaMembers.ownersUsing(nodeId, node.manifests().wals()).isEmpty();
+                && (!ReplicaMembers.ownersUsing(nodeId, node.manifests().wals()).isEmpty()
+                        || ReplicaMembers.stagedOn(nodeId, node.catalog()) > 0);
     }
 
     @Override

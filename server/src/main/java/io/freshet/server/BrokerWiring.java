@@ -145,6 +145,7 @@ final class BrokerWiring {
             MetadataWiring wiring,
             QuorumNode node,
             ObjectStore store,
+            StagingWiring staging,
             StoreMark mark,
             WalStores walStores,
             StoreStart storeStart,
@@ -207,7 +208,10 @@ final class BrokerWiring {
                         runtime.scheduler()));
         ObjectAudit audit =
                 opened.add("object audit", new ObjectAudit(config, runtime, quorum.store, quorum.mark, quorum.node));
-        QuorumMetadata manifests = new QuorumMetadata(quorum.node, audit::suspect);
+        QuorumMetadata manifests = new QuorumMetadata(quorum.node, objectId -> {
+            audit.suspect(objectId);
+            quorum.staging.store().suspect(objectId);
+        });
         StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
         opened.add("reports of late uploads", CoordinatorHistory.watch(config, runtime, streams, notes::late)::cancel);
 
@@ -315,10 +319,12 @@ final class BrokerWiring {
                 node.clusterId(), mark.storeId(), () -> node.manifests().wals());
         WalStores walStores = new WalStores(
                 store, pool::open, owner, sessionMs, opened.add("WAL replica connections", wiring.replicas(node)));
+        StagingWiring staging = StagingWiring.open(config, runtime, node, store, walStores.replicas(), opened);
         return new Quorum(
                 wiring,
                 node,
-                store,
+                staging.store(),
+                staging,
                 mark,
                 walStores,
                 storeStart,
@@ -361,6 +367,7 @@ final class BrokerWiring {
         TakeoverWiring takeover = new TakeoverWiring(config, runtime, walStores, quorum.node, opened);
         StreamStorage streams = storageWiring.openStreams(
                 quorum.store,
+                quorum.staging.target(),
                 wal.lanes(walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
                 takeover.sealedWals(),
                 manifests,
@@ -501,7 +508,8 @@ final class BrokerWiring {
                     config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
                     config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
                     runtime.clock().wallMs(),
-                    registry.revision());
+                    registry.revision(),
+                    node.catalog().stagedObjects().size());
         }
     }
 

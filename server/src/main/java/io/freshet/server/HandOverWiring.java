@@ -45,7 +45,7 @@ final class HandOverWiring {
                         metadata.manifests()::reassignmentsVersion,
                         metadata::image,
                         partitions::log,
-                        streams::uploadNow,
+                        streams::uploadForHandOver,
                         handOver -> metadata.controller().handOver(brokerId, brokerEpoch, handOver),
                         moving,
                         runtime.clock(),

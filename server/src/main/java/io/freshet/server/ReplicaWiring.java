@@ -47,6 +47,7 @@ record ReplicaWiring(LocalReplica replica, ExecutorService thread) {
             }
         });
         replica.start();
+        StagingWiring.serve(config, runtime, node, replica, opened);
         ReplicaTrimmer trimmer = new ReplicaTrimmer(
                 replica,
                 new ReplicaTrimmer.Quorum(id -> node.manifests().wals(id), node.controller()::barrier, node::mirrored));

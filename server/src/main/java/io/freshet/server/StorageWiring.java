@@ -23,6 +23,7 @@ import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.StreamStorage;
+import io.freshet.storage.UploadTarget;
 import io.freshet.storage.cache.BlockCache;
 import io.freshet.storage.cache.BlockCacheConfig;
 import io.freshet.storage.cache.DiskTier;
@@ -201,6 +202,7 @@ public final class StorageWiring {
     /** Recovers the WAL lanes and opens the streams for one registration of this broker. */
     StreamStorage openStreams(
             ObjectStore store,
+            UploadTarget target,
             List<StorageParts.Lane> lanes,
             SealedWals sealedWals,
             StreamMetadata metadata,
@@ -249,7 +251,7 @@ public final class StorageWiring {
                 runtime.meters(),
                 config.nodeId(),
                 brokerEpoch);
-        return opened.add("streams", StreamStorage.open(storageConfig(), parts, checkpoints));
+        return opened.add("streams", StreamStorage.open(storageConfig(), parts, checkpoints, target));
     }
 
     /** What the front end has counted in one of its histograms. */

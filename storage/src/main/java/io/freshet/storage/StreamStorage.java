@@ -68,12 +68,13 @@ public final class StreamStorage implements AutoCloseable {
             StreamTails tails,
             TailMemory memory,
             WalLanes lanes,
-            Optional<CheckpointNodes> nodes) {
+            Optional<CheckpointNodes> nodes,
+            UploadTarget target) {
         this.parts = parts;
         this.tails = tails;
         this.lanes = lanes;
         this.backpressure = new Backpressure(lanes, this::uploadInBackground);
-        this.uploader = new Uploader(new UploadParts(config, parts, tails, memory, lanes));
+        this.uploader = new Uploader(new UploadParts(config, parts, tails, memory, lanes, target));
         this.sealed = new SealedTails(
                 parts.sealedWals(),
                 memory,
@@ -110,11 +111,17 @@ public final class StreamStorage implements AutoCloseable {
      * Fails with INVALID if the lanes could hold more than the tail cache.
      */
     public static StreamStorage open(StorageConfig config, StorageParts parts) {
-        return open(config, parts, Optional.empty());
+        return open(config, parts, Optional.empty(), UploadTarget.of(parts.objectStore()));
     }
 
-    /** @param nodes keep copies of the checkpoints, so that streams can open while the object store is unavailable */
-    public static StreamStorage open(StorageConfig config, StorageParts parts, Optional<CheckpointNodes> nodes) {
+    /**
+     * The same for a broker that continues while the object store is unavailable.
+     *
+     * @param nodes keep copies of the checkpoints, so that streams can open
+     * @param target receives the uploads; the object store of {@code parts} must read its objects
+     */
+    public static StreamStorage open(
+            StorageConfig config, StorageParts parts, Optional<CheckpointNodes> nodes, UploadTarget target) {
         TailMemory memory = new TailMemory(config.tailCacheBytes());
         StreamTails tails = new StreamTails();
         TailRecovery recovery = new TailRecovery(
@@ -141,7 +148,7 @@ public final class StreamStorage implements AutoCloseable {
                 recovery.rejectedRecords());
         parts.meters().counter("freshet.storage.recovery.records").increment(recovery.keptRecords());
         parts.meters().counter("freshet.storage.recovery.rejected").increment(recovery.rejectedRecords());
-        return new StreamStorage(config, parts, tails, memory, lanes, nodes);
+        return new StreamStorage(config, parts, tails, memory, lanes, nodes, target);
     }
 
     private void registerGauges(MeterRegistry meters, TailMemory memory) {
@@ -202,6 +209,11 @@ public final class StreamStorage implements AutoCloseable {
      */
     public CompletableFuture<Void> uploadNow() {
         return uploader.uploadNow();
+    }
+
+    /** See {@link Uploader#uploadForHandOver}. */
+    public CompletableFuture<Void> uploadForHandOver() {
+        return uploader.uploadForHandOver();
     }
 
     /** See {@link Uploader#lagMs}. */

@@ -89,6 +89,11 @@ public interface WriteAheadLog extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** As {@link #outage}, but also for the cluster's object store. */
+    default Optional<FreshetException> outageOfAnyStore() {
+        return outage();
+    }
+
     /** Runs a short task where the callbacks of entries run, and never at the same time as one. */
     default void execute(Runnable task) {
         throw new UnsupportedOperationException("This WAL has no outages");

@@ -361,6 +361,11 @@ public final class ServerConfig {
                 .resolve("replica-" + nodeId());
     }
 
+    /** Holds the staged objects of any broker, on the disk of the WAL replica. */
+    public Path stagingDirectory() {
+        return replicaDirectory().resolveSibling("staged-" + nodeId());
+    }
+
     /** The same node with another default WAL. Unless the lanes are configured, the S3 WAL runs beside it. */
     public ServerConfig withDefaultLane(String lane) {
         Map<String, String> all = new HashMap<>(values);

@@ -8,19 +8,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands on named entries: their numbers and encodings. */
 public final class CatalogCommandTypes {
-    public static final CommandType<List<EntryChange>, Boolean> SWAP_CATALOG_ENTRIES = swap(70, "swapCatalogEntries");
-    public static final CommandType<List<EntryChange>, Boolean> SWAP_LINK_ENTRIES = swap(71, "swapLinkEntries");
+    public static final CommandType<List<EntryChange>, Boolean> SWAP_CATALOG_ENTRIES =
+            swap(70, "swapCatalogEntries", MirrorWait.BEST_EFFORT);
+    public static final CommandType<List<EntryChange>, Boolean> SWAP_LINK_ENTRIES =
+            swap(71, "swapLinkEntries", MirrorWait.BEST_EFFORT);
+    /** Entries of the catalog of tables, too. A restored entry whose object is in the store is removed again. */
+    public static final CommandType<List<EntryChange>, Boolean> SWAP_STAGED_OBJECTS =
+            swap(75, "swapStagedObjects", MirrorWait.NONE);
 
-    public static final List<CommandType<?, ?>> ALL = List.of(SWAP_CATALOG_ENTRIES, SWAP_LINK_ENTRIES);
+    public static final List<CommandType<?, ?>> ALL =
+            List.of(SWAP_CATALOG_ENTRIES, SWAP_LINK_ENTRIES, SWAP_STAGED_OBJECTS);
 
     private CatalogCommandTypes() {}
 
     /** Entries that have their new values already count as changed, so a swap may be retried. */
-    private static CommandType<List<EntryChange>, Boolean> swap(int number, String name) {
+    private static CommandType<List<EntryChange>, Boolean> swap(int number, String name, MirrorWait mirrorWait) {
         return CommandType.of(
                         number,
                         name,
-                        MirrorWait.BEST_EFFORT,
+                        mirrorWait,
                         Codec.<List<EntryChange>>of(
                                 (out, changes) -> out.writeList(changes, (to, change) -> {
                                     to.writeString(change.name());

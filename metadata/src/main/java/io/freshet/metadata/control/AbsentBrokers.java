@@ -101,13 +101,21 @@ final class AbsentBrokers {
                 || members.pendingReassignments().stream()
                         .anyMatch(reassignment -> reassignment.targetBrokerId() == brokerId)
                 || state.manifests().wals().wals().stream()
-                        .anyMatch(wal -> !wal.isFreed() && (wal.brokerId() == brokerId || hasReplicaOn(wal, brokerId)));
+                        .anyMatch(wal -> !wal.isFreed() && wal.brokerId() == brokerId)
+                || isDiskNeeded(state, brokerId);
     }
 
-    /** The replica of an unregistered broker counts as lost, which only an operator may decide. That of a voter needs no registration. */
-    private boolean hasReplicaOn(WalState wal, int brokerId) {
+    /** The disk of an unregistered broker counts as lost, which only an operator may decide. That of a voter needs no registration. */
+    private boolean isDiskNeeded(Speculation state, int brokerId) {
         return !isVoter.test(brokerId)
-                && wal.placement().stores().stream()
-                        .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == brokerId);
+                && (state.catalog().stagedObjects().stream()
+                                .anyMatch(object -> object.nodes().contains(brokerId))
+                        || state.manifests().wals().wals().stream()
+                                .anyMatch(wal -> !wal.isFreed() && hasReplicaOn(wal, brokerId)));
+    }
+
+    private static boolean hasReplicaOn(WalState wal, int brokerId) {
+        return wal.placement().stores().stream()
+                .anyMatch(store -> store.isReplica() && store.isMarked() && store.nodeId() == brokerId);
     }
 }

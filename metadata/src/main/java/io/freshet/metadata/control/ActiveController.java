@@ -100,6 +100,7 @@ public final class ActiveController implements ClusterController {
                         queue.query(state -> CompletableFuture.completedFuture(auditMirror.applyAsLong(isDamaged))));
         table.decide(CatalogCommandTypes.SWAP_CATALOG_ENTRIES, CatalogCommands::swap);
         table.decide(CatalogCommandTypes.SWAP_LINK_ENTRIES, CatalogCommands::swapLinks);
+        table.decide(CatalogCommandTypes.SWAP_STAGED_OBJECTS, CatalogCommands::swapStaged);
         table.decide(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, RegistryCommands::apply);
     }
 

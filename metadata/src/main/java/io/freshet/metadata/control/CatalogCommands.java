@@ -43,6 +43,11 @@ final class CatalogCommands {
         return swap(state.catalog(), changes, CATALOG);
     }
 
+    static Decision<Boolean> swapStaged(Speculation state, List<EntryChange> changes) {
+        FreshetVersion.require(state.image(), FreshetVersion.STAGED_OBJECTS, "Staging objects");
+        return swap(state.catalog(), changes, CATALOG);
+    }
+
     static Decision<Boolean> swapLinks(Speculation state, List<EntryChange> changes) {
         FreshetVersion.require(state.image(), FreshetVersion.LINKS, "Cluster linking");
         return swap(state.links(), changes, LINKS);

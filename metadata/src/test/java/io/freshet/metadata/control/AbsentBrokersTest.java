@@ -4,6 +4,7 @@ package io.freshet.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.StagedObject;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
@@ -14,6 +15,7 @@ import io.freshet.metadata.ClusterController.Endpoint;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.WalLanes;
+import io.freshet.metadata.command.CatalogCommandTypes;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ManifestStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -270,6 +272,26 @@ class AbsentBrokersTest implements Clock {
         running.keySet().retainAll(Set.of(1, 2));
         pass(2 * FORGET_MS);
         assertThat(registered()).containsExactly(1, 2, 4);
+    }
+
+    @Test
+    void aBrokerStaysWhileItHoldsAStagedObject() {
+        start();
+        List.of(2, 3).forEach(id -> join(id, "s3"));
+        String entry = new StagedObject(7, StagedObject.State.WRITTEN, 100, 0, 1, List.of(1, 2)).encode();
+        commit(controller.submit(
+                CatalogCommandTypes.SWAP_STAGED_OBJECTS,
+                List.of(new CatalogCommandTypes.EntryChange(StagedObject.name(7), null, entry))));
+        running.keySet().retainAll(Set.of(1));
+
+        pass(2 * FORGET_MS);
+        assertThat(registered()).containsExactly(1, 2);
+
+        commit(controller.submit(
+                CatalogCommandTypes.SWAP_STAGED_OBJECTS,
+                List.of(new CatalogCommandTypes.EntryChange(StagedObject.name(7), entry, null))));
+        pass(FORGET_MS);
+        assertThat(registered()).containsExactly(1);
     }
 
     @Test

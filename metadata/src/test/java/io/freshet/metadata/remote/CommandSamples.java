@@ -236,6 +236,10 @@ final class CommandSamples extends DrawnValues {
                         list(() -> new CatalogCommandTypes.EntryChange(text(), null, text())),
                         random.nextBoolean()),
                 new Sample<>(
+                        CatalogCommandTypes.SWAP_STAGED_OBJECTS,
+                        list(() -> new CatalogCommandTypes.EntryChange(text(), text(), null)),
+                        random.nextBoolean()),
+                new Sample<>(
                         RegistryCommandTypes.APPLY_REGISTRY_COMMITS,
                         list(() -> new RegistryCommit(
                                 random.nextLong(),

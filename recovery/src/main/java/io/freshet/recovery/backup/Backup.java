@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.stream.StagedObject;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.mirror.MirrorCopy;
 import io.freshet.metadata.mirror.MirroredState;
@@ -276,7 +277,7 @@ public final class Backup implements AutoCloseable {
     /** Returns whether it wrote a point. */
     private boolean pass(MirrorCopy copy, BackupContents held, ObjectCopier copier, boolean mayOmitTables) {
         long startMs = clock.wallMs();
-        MirroredState state = copy.readToEnd();
+        MirroredState state = withoutStagedObjects(copy);
         Optional<BackupPoint> previous = held.newest();
         long number = held.nextNumber();
         MirrorHistory history = new MirrorHistory(source, target, stored, held, copy);
@@ -359,6 +360,26 @@ public final class Backup implements AutoCloseable {
             currentAsOfMs = Math.max(currentAsOfMs, startMs - SourceAudit.COMMIT_DELAY_MS);
         }
         return isNew;
+    }
+
+    /** A point needs all of its objects. A handover stages objects only for seconds. */
+    private MirroredState withoutStagedObjects(MirrorCopy copy) {
+        for (int pass = 1; ; pass++) {
+            MirroredState state = copy.readToEnd();
+            long staged = state.catalog().stagedObjects().stream()
+                    .filter(object -> object.state() == StagedObject.State.WRITTEN)
+                    .count();
+            if (staged == 0) {
+                return state;
+            }
+            if (pass == MAX_PASSES_PER_PROBLEM) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        staged + " objects wait for " + source.describe()
+                                + " on the disks of nodes, so no point was written. Retry when freshet status no longer reports them");
+            }
+            Threads.pause(PASS_PAUSE);
+        }
     }
 
     private void requireUsable(MirrorHistory history, MirroredState state, Optional<BackupPoint> previous) {

@@ -28,6 +28,7 @@ public final class ReplicaDeparture {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeparture.class);
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final long STAGED_WAIT_NS = Duration.ofSeconds(2).toNanos();
     private static final long PROBE_PERIOD_NS = Duration.ofMillis(250).toNanos();
 
     private final ServerConfig config;
@@ -53,7 +54,7 @@ public final class ReplicaDeparture {
             return Duration.ZERO;
         }
         replica.leave();
-        if (!replica.wasUsed()) {
+        if (!replica.wasUsed() && staged() == 0) {
             LOG.info("The WALs released the replica of this node, which none has used");
             return Duration.ZERO;
         }
@@ -103,7 +104,7 @@ public final class ReplicaDeparture {
                     ? obstacle(owners, nowNs, deadlineNs)
                     : Optional.of("fewer than two other replicas are available");
             if (owners.isEmpty() && isCurrent) {
-                return Optional.empty();
+                return awaitStaged(Math.min(deadlineNs - nowNs, STAGED_WAIT_NS) + nowNs);
             }
             if (obstacle.isPresent()) {
                 return obstacle;
@@ -114,6 +115,21 @@ public final class ReplicaDeparture {
             }
             Waiting.forAMoment(POLL, caughtUp.isDone() ? new CompletableFuture<>() : caughtUp);
         }
+    }
+
+    private long staged() {
+        return ReplicaMembers.stagedOn(config.nodeId(), node.catalog());
+    }
+
+    /** Waits only briefly, because the backlog of an outage can take hours. */
+    private Optional<String> awaitStaged(long deadlineNs) {
+        while (staged() > 0) {
+            if (clock.nanoTime() - deadlineNs >= 0) {
+                return Optional.of("the object store has not received the objects in " + config.stagingDirectory());
+            }
+            Waiting.forAMoment(POLL, new CompletableFuture<>());
+        }
+        return Optional.empty();
     }
 
     private Optional<String> obstacle(List<Integer> owners, long nowNs, long deadlineNs) {

@@ -11,7 +11,7 @@ import java.util.List;
  * fails with UNAVAILABLE if there is no response.
  */
 public interface StateSource {
-    /** Up to {@code limit} objects that manifests name, with ids above {@code afterObjectId}, ascending. */
+    /** Up to {@code limit} objects that manifests name, with ids above {@code afterObjectId}, ascending. Omits staged objects, which the store lacks. */
     List<LiveObject> objects(long afterObjectId, int limit);
 
     /** Up to {@code limit} segments in offset order, from the one that holds {@code offset} (or the first after it) on. */

@@ -4,6 +4,7 @@ package io.freshet.server.quorum;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.ManifestPages;
 import io.freshet.metadata.ManifestPages.Page;
 import io.freshet.metadata.ManifestQuery;
@@ -12,6 +13,7 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.ObjectState;
 import io.freshet.server.inspect.StateSource;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Reads of a metadata node that asks the leader for what the node does not keep. Blocks: for threads of background work only. */
@@ -20,6 +22,23 @@ public record QuorumReads(MetadataNode node) implements StateSource {
 
     @Override
     public List<LiveObject> objects(long afterObjectId, int limit) {
+        List<LiveObject> found = new ArrayList<>();
+        List<LiveObject> page = live(afterObjectId, limit);
+        while (true) {
+            // An object is staged before its commit, and the catalog is read after the objects.
+            CatalogEntries catalog = node.catalog();
+            page.stream()
+                    .filter(object -> !catalog.isStaged(object.objectId()))
+                    .limit((long) limit - found.size())
+                    .forEach(found::add);
+            if (found.size() >= limit || page.size() < limit) {
+                return found;
+            }
+            page = live(page.get(page.size() - 1).objectId(), limit);
+        }
+    }
+
+    private List<LiveObject> live(long afterObjectId, int limit) {
         return node.keepsEverything()
                 ? node.manifests().objects(afterObjectId, limit)
                 : Waiting.on(

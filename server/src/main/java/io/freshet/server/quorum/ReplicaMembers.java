@@ -2,6 +2,7 @@
 package io.freshet.server.quorum;
 
 import io.freshet.common.stream.WalState;
+import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.MemberState;
 import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.ReplicaNodes.Role;
@@ -43,6 +44,13 @@ public final class ReplicaMembers {
             }
         }
         return new ReplicaNodes(List.copyOf(nodes.values()), writers);
+    }
+
+    /** The number of staged objects that may need the disk of this node. */
+    public static long stagedOn(int nodeId, CatalogEntries catalog) {
+        return catalog.stagedObjects().stream()
+                .filter(object -> object.nodes().contains(nodeId))
+                .count();
     }
 
     /** The owners of the WALs that may need the disk of this node. */

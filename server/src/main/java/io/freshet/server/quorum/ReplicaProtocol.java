@@ -11,6 +11,7 @@ import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
 import io.freshet.storage.checkpoint.CheckpointHolder;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.StagingDisk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,15 @@ final class ReplicaProtocol {
             return call(reads, List.of(request(READ, wal).writeLong(slot).written()), in -> in.readRaw(in.remaining()));
         }
 
+        @Override
+        public StagingDisk staging() {
+            return new StagingProtocol.Client((type, fields, body) -> {
+                List<ByteBuffer> parts = new ArrayList<>(body);
+                parts.add(0, fields.apply(request(type)).written());
+                return reads.send(parts).thenApply(Client::result);
+            });
+        }
+
         WireWriter request(byte type) {
             return header(type, clusterId, nodeId);
         }
@@ -160,6 +170,8 @@ final class ReplicaProtocol {
                 case CheckpointProtocol.PUT, CheckpointProtocol.GET ->
                     CheckpointProtocol.serve(type, in, out, checkpoints);
                 case READ -> replica.read(key(in), in.readLong()).thenApply(bytes -> out.writeRaw(List.of(bytes)));
+                case StagingProtocol.STATUS, StagingProtocol.WRITE, StagingProtocol.READ ->
+                    StagingProtocol.serve(type, in, out, replica.staging());
                 case GREETING -> CompletableFuture.completedFuture(out);
                 default -> throw in.damaged("has the unknown type " + type);
             };

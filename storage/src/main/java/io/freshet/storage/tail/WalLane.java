@@ -83,8 +83,8 @@ public final class WalLane {
     }
 
     /** Notices when an outage of the WAL's stores begins and ends. Called several times a second, by one thread at a time. */
-    public void watch(long nowNanos) {
-        Optional<FreshetException> stall = wal.outage();
+    public void watch(long nowNanos, boolean uploadsSurviveOutages) {
+        Optional<FreshetException> stall = uploadsSurviveOutages ? wal.outageOfAnyStore() : wal.outage();
         if (stall.isEmpty()) {
             stalledSinceNanos = OptionalLong.empty();
             if (uploadedCount.get() == 0) {

@@ -8,6 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentCommit;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
+import io.freshet.storage.UploadTarget;
 import io.freshet.storage.format.EncodedObject;
 import io.freshet.storage.format.ObjectEncoder;
 import io.freshet.storage.tail.StreamTail;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +32,20 @@ final class ObjectUpload {
     private final UploadRetries retries;
     private final ObjectIds ids;
     private final UploadMeters meters;
+    private final BooleanSupplier isUrgent;
     private List<SegmentRun> runs;
     private Optional<ObjectCommit> commit = Optional.empty();
     private volatile long lastPutNanos;
+    private volatile CompletableFuture<?> released = CompletableFuture.completedFuture(null);
 
-    ObjectUpload(UploadParts parts, UploadRetries retries, ObjectIds ids, UploadMeters meters, List<SegmentRun> runs) {
+    ObjectUpload(
+            UploadParts parts,
+            UploadRetries retries,
+            ObjectIds ids,
+            UploadMeters meters,
+            BooleanSupplier isUrgent,
+            List<SegmentRun> runs) {
+        this.isUrgent = isUrgent;
         this.parts = parts;
         this.retries = retries;
         this.ids = ids;
@@ -47,9 +58,9 @@ final class ObjectUpload {
         return ids.next().thenComposeAsync(this::encodeAndPut, parts.storage().executor());
     }
 
-    /** Gives the batches' references back: when all steps have ended. */
+    /** Called when all steps have ended. Releases the batches once no overdue put reads them. */
     void release() {
-        runs.forEach(run -> run.run().release());
+        released.whenComplete((nothing, error) -> runs.forEach(run -> run.run().release()));
     }
 
     private CompletableFuture<Void> encodeAndPut(long objectId) {
@@ -67,10 +78,9 @@ final class ObjectUpload {
 
     private CompletableFuture<Void> putOnce(EncodedObject object) {
         long beganNanos = parts.storage().clock().nanoTime();
-        return parts.storage()
-                .objectStore()
-                .put(ObjectKeys.dataKey(object.objectId()), object.body())
-                .thenRun(() -> lastPutNanos = beganNanos);
+        UploadTarget.Put put = parts.target().put(object.objectId(), object.body(), isUrgent);
+        released = CompletableFuture.allOf(released, put.released());
+        return put.durable().thenRun(() -> lastPutNanos = beganNanos);
     }
 
     /**

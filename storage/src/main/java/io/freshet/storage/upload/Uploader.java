@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class Uploader implements AutoCloseable {
     private final long objectBytes;
     private final Cancellable tick;
     private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicInteger handOvers = new AtomicInteger();
     private final AtomicBoolean kicked = new AtomicBoolean();
     private volatile long pendingSinceNanos;
     private volatile boolean closed;
@@ -107,6 +109,12 @@ public final class Uploader implements AutoCloseable {
         return done;
     }
 
+    /** As {@link #uploadNow}, but does not wait for a slow object store if the objects can be staged. */
+    public CompletableFuture<Void> uploadForHandOver() {
+        handOvers.incrementAndGet();
+        return uploadNow().whenComplete((nothing, error) -> handOvers.decrementAndGet());
+    }
+
     /** Uploads what is pending at the next tick, so that the streams of a failover share an object. */
     public void uploadSoon() {
         isUrgent = true;
@@ -126,7 +134,7 @@ public final class Uploader implements AutoCloseable {
 
     private void tick() {
         long nowNanos = parts.storage().clock().nanoTime();
-        parts.lanes().all().forEach(lane -> lane.watch(nowNanos));
+        parts.lanes().all().forEach(lane -> lane.watch(nowNanos, parts.target().survivesOutages()));
         UploadRound round = newestRound;
         if (round != null) {
             round.skipOutages();
@@ -245,7 +253,7 @@ public final class Uploader implements AutoCloseable {
         List<ObjectUpload> objects = new ArrayList<>();
         for (List<SegmentRun> group : BundlePlan.divide(
                 runs, parts.config().largeRunBytes(), parts.config().maxObjectBytes())) {
-            objects.add(new ObjectUpload(parts, retries, ids, meters, group));
+            objects.add(new ObjectUpload(parts, retries, ids, meters, () -> handOvers.get() > 0, group));
         }
         CompletableFuture<Void> puts = UploadRound.putAll(objects);
         CompletableFuture<Void> committed;

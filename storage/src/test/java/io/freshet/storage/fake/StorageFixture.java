@@ -10,6 +10,7 @@ import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.StreamLog.StreamRead;
 import io.freshet.storage.StreamStorage;
+import io.freshet.storage.UploadTarget;
 import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionParts;
@@ -160,7 +161,7 @@ public final class StorageFixture {
     public StreamStorage start() {
         brokerEpoch++;
         metadata.registerBroker(BROKER_ID, brokerEpoch);
-        storage = StreamStorage.open(config, parts(), checkpointNodes);
+        storage = StreamStorage.open(config, parts(), checkpointNodes, UploadTarget.of(parts().objectStore()));
         if (!immediateWal && flushesAutomatically) {
             for (FakeWal wal : List.copyOf(wals)) {
                 sim.scheduleRepeatedly(3, () -> wal.flush(random.nextInt(6)));

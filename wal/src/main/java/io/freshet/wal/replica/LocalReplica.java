@@ -43,6 +43,7 @@ public final class LocalReplica implements Replica {
     private volatile @Nullable FreshetException failure;
     private volatile long diskBytes;
     private volatile boolean isLeaving;
+    private volatile @Nullable StagingDisk staging;
 
     /**
      * @param executor may block, and must not reject tasks
@@ -131,6 +132,17 @@ public final class LocalReplica implements Replica {
     @Override
     public CompletableFuture<ByteBuffer> read(Key wal, long slot) {
         return submit(open -> open.read(wal, slot));
+    }
+
+    /** Serves the node's staged objects to those who reach this replica. */
+    public void attach(StagingDisk disk) {
+        staging = disk;
+    }
+
+    @Override
+    public StagingDisk staging() {
+        StagingDisk attached = staging;
+        return attached == null ? Replica.super.staging() : attached;
     }
 
     /** The operation sees the outcome of all earlier puts. */

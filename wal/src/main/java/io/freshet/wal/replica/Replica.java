@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.replica;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,11 @@ public interface Replica {
 
     /** Fails with MISSING if the replica lacks the slot. The caller verifies the bytes. */
     CompletableFuture<ByteBuffer> read(Key wal, long slot);
+
+    /** The staged objects on the same node. */
+    default StagingDisk staging() {
+        throw new FreshetException(ErrorKind.UNAVAILABLE, "The node does not store staged objects");
+    }
 
     /**
      * The slots that one WAL has written under one mark. Marks are random, so the slots of an earlier cluster never match a key.

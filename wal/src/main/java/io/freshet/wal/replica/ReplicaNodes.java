@@ -29,6 +29,11 @@ public record ReplicaNodes(List<Node> nodes, Map<Integer, String> writers) {
         ABSENT
     }
 
+    /** The IDs of all nodes, in the order in which a broker should use them. */
+    public List<Integer> preference(int brokerId) {
+        return ReplicaPlan.preference(this, brokerId);
+    }
+
     public ReplicaNodes {
         nodes = List.copyOf(nodes);
         writers = Map.copyOf(writers);

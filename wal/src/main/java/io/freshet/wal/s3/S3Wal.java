@@ -350,7 +350,12 @@ public final class S3Wal implements WriteAheadLog {
 
     @Override
     public Optional<FreshetException> outage() {
-        return isInMainStore || lane.failure() != null ? Optional.empty() : stalledBy();
+        return isInMainStore ? Optional.empty() : outageOfAnyStore();
+    }
+
+    @Override
+    public Optional<FreshetException> outageOfAnyStore() {
+        return lane.failure() != null ? Optional.empty() : stalledBy();
     }
 
     @Override
