@@ -34,6 +34,9 @@
 #ifndef LATE_ADMISSION
 #define LATE_ADMISSION 0 /* 1 drops the last assumption */
 #endif
+#ifndef MIXED_RULES
+#define MIXED_RULES 0 /* 1 raises freshet.version to 7 during the takeover */
+#endif
 #ifndef BUG
 #define BUG NO_BUG
 #endif
@@ -60,10 +63,13 @@ mtype:bug = {
   IGNORE_SPARE,           /* a takeover assumes that the third store has confirmed nothing */
   ONLY_SEEN_TWICE,        /* a takeover assumes that two of the stores that respond have each acknowledged slot */
   ONLY_CURRENT,           /* only a CURRENT store refutes a pair */
-  NO_BUCKET_COPY,         /* no slot is copied */
+  NO_BUCKET_COPY,         /* no slot is copied to the bucket */
+  NO_REPLICA_COPY,        /* a copy to a replica counts although it was not stored */
+  DUPLICATE_PUT,          /* a replica confirms a slot that it holds before it checks the fence */
+  NOTE_REPLACES_SEAL,     /* a broker on the earlier rule uses the end in the bucket although the WAL is sealed */
   NOTE_SENT,              /* a slot records how far the owner had sent, instead of acknowledged */
   NOTE_COVERS_ITSELF,     /* the slot that records an acknowledgment is not copied either */
-  OWN_END                 /* a broker ignores the end in the bucket */
+  OWN_END                 /* a broker ignores an earlier seal */
 };
 
 /* Standings. A report without a standing is a response that has not arrived. */
@@ -82,10 +88,11 @@ mtype = { CURRENT, RESTARTED, LOST };
 bool ownerFenced;
 byte start;                  /* slots below it are uploaded and trimmed */
 bool marked[4];
+byte walEnd = NONE;          /* the seal */
 
 /* The replicas */
 mtype standing[4] = CURRENT;
-byte held[4];                /* slots on disk that the recorded incarnation wrote */
+byte held[4];                /* slots on disk under the recorded mark */
 bool fenced[4];              /* in memory only */
 byte responses[4];           /* put responses that were sent; each can arrive at any time, and more than once */
 byte leaver = NONE;          /* a node that has finished waiting, and is about to be destroyed */
@@ -98,9 +105,9 @@ byte note = NONE;            /* the value of acked that slot 1 records, once it 
 
 /* The bucket */
 byte copied;
-byte walEnd = NONE;
+byte notedEnd = NONE;
 
-hidden byte i, candidate;    /* used within one step only */
+hidden byte i;               /* used within one step only */
 
 #define MARKED(s)    marked[s]
 #define HELD(s)      held[s]
@@ -126,9 +133,16 @@ inline checkEnd() {
   CHECK(readableBelowEnd, walEnd == NONE || BAD_DISKS > 1 || !(RANGE(start, walEnd) & ~(IN_ANY(HELD) | copied)))
 }
 
+inline seal(slot) {
+  CHECK(oneEnd, walEnd == NONE || walEnd == slot);
+  walEnd = slot;
+  checkEnd()
+}
+
 /* ---- Stores ---- */
 
-#define ACCEPTS(n) ((n == 0 || note != NONE) && marked[s] && !fenced[s] && (standing[s] == CURRENT || BUG == UNCHECKED_PUT) \
+#define IS_DUPLICATE(n) (BUG == DUPLICATE_PUT && (held[s] & SLOT(n)))
+#define ACCEPTS(n) ((n == 0 || note != NONE) && marked[s] && (!fenced[s] || IS_DUPLICATE(n)) && (standing[s] == CURRENT || BUG == UNCHECKED_PUT) \
                     && (RANGE(start, SLOTS) & ~responses[s] & SLOT(n)))
 #define AWAITS(n)  (counted[s] && n >= acked && (responses[s] & ~confirmed[s] & SLOT(n)))
 #define IS_BAD     (marked[s] && s < BAD_DISKS)
@@ -223,6 +237,9 @@ proctype owner() {
        start++ }
 
   :: d_step { !ownerFenced -> ownerFenced = true }
+
+  /* A broker on the earlier rule seals the WAL with the end in the bucket. */
+  :: d_step { notedEnd != NONE && (walEnd == NONE || BUG == NOTE_REPLACES_SEAL) -> seal(notedEnd) }
   od
 }
 
@@ -252,12 +269,21 @@ proctype owner() {
 inline fence(s) {
   fenced[s] = (standing[s] == CURRENT && BUG != NO_FENCE);
   report[s] = standing[s];
-  seen[s] = held[s];
+  seen[s] = seen[s] | held[s];
   CHECK(noNeedlessWait, MAY_END || !MUST_END)
 }
 
+/* A marked replica stores a copy in any incarnation, fenced or not. The owner gets no response from that. */
+#define MAY_COPY(s) (ownerFenced && MAY_END && marked[s] && (TO_COPY & IN_ANY(HELD) & ~seen[s]))
+
+inline copy(s) {
+  i = TO_COPY & IN_ANY(HELD) & ~seen[s];
+  held[s] = held[s] | (BUG == NO_REPLICA_COPY -> 0 : i);
+  seen[s] = seen[s] | i
+}
+
 /* One attempt. It starts after the owner is fenced, when the placement and the start no longer change. */
-proctype broker() {
+proctype broker(bool usesNote) {
   mtype report[4];
   byte seen[4];
   do
@@ -267,14 +293,21 @@ proctype broker() {
   :: d_step { ownerFenced && IS_PENDING(3) -> fence(3) }
   :: d_step { ownerFenced && IS_PENDING(1) && BUG == UNREACHABLE_IS_LOST -> report[1] = LOST }
 
-  /* The broker copies the slots that may have only one copy, which must still exist, and writes the end with put-if-absent. */
+  :: d_step { MAY_COPY(0) -> copy(0) }
+  :: d_step { MAY_COPY(1) -> copy(1) }
+  :: d_step { MAY_COPY(2) -> copy(2) }
+  :: d_step { MAY_COPY(3) -> copy(3) }
+
+  /* Slots that may still have only one copy, which must exist, go to the bucket. The first seal is the end. Below
+     freshet.version 7, a broker first proposes its end to the bucket with put-if-absent. */
   :: d_step { ownerFenced && MAY_END && !(TO_COPY & ~IN_ANY(HELD)) ->
        copied = copied | (BUG == NO_BUCKET_COPY -> 0 : TO_COPY);
-       candidate = (walEnd == NONE || BUG == OWN_END -> FIRST_GAP : walEnd);
-       CHECK(oneEnd, walEnd == NONE || walEnd == candidate);
-       walEnd = candidate;
-       for (i : 0 .. 3) { report[i] = 0; seen[i] = 0 }
-       checkEnd() }
+       if
+       :: usesNote -> notedEnd = FIRST_GAP
+       :: !usesNote && (walEnd == NONE || BUG == OWN_END) -> i = FIRST_GAP; seal(i)
+       :: else
+       fi;
+       for (i : 0 .. 3) { report[i] = 0; seen[i] = 0 } }
      break
   od;
   false /* A process that exits would only add states. */
@@ -283,13 +316,13 @@ proctype broker() {
 init {
   atomic {
     d_step { for (i : 0 .. 2) { marked[i] = true; counted[i] = true } }
-    run store(0); run store(1); run store(2); run owner(); run broker();
+    run store(0); run store(1); run store(2); run owner(); run broker(MIXED_RULES);
     if
     :: NODES == 4 -> run store(3)
     :: else
     fi;
     if
-    :: BROKERS == 2 -> run broker()
+    :: BROKERS == 2 -> run broker(false)
     :: else
     fi
   }

@@ -41,6 +41,7 @@ class ReplicatedWalSpinTest {
                 "-DSLOTS=2",
                 "-DSLOTS=1 -DNODES=4",
                 "-DSLOTS=1 -DBROKERS=2",
+                "-DSLOTS=1 -DBROKERS=2 -DMIXED_RULES=1",
                 "-DSLOTS=1 -DBAD_DISKS=3 -DROLLBACK=0"
             })
     void thePropertiesHoldInEveryState(String options) throws Exception {
@@ -72,6 +73,9 @@ class ReplicatedWalSpinTest {
         "ONLY_SEEN_TWICE, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "ONLY_CURRENT, noNeedlessWait, -DBAD_DISKS=0",
         "NO_BUCKET_COPY, readableBelowEnd, -DBAD_DISKS=1",
+        "NO_REPLICA_COPY, readableBelowEnd, -DBAD_DISKS=1",
+        "DUPLICATE_PUT, acknowledgedBelowEnd, -DBAD_DISKS=0 -DBROKERS=2",
+        "NOTE_REPLACES_SEAL, oneEnd, -DBAD_DISKS=0 -DBROKERS=2 -DMIXED_RULES=1",
         "OWN_END, oneEnd, -DBAD_DISKS=0 -DBROKERS=2"
     })
     void aPlantedBugIsFound(String bug, String property, String options) throws Exception {
