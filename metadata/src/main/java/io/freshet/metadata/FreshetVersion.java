@@ -96,6 +96,9 @@ public final class FreshetVersion {
     /** Nodes keep copies of the checkpoints of partitions. */
     public static final short CHECKPOINT_COPIES = TAGGED_FIELDS;
 
+    /** A takeover of a replicated WAL copies slots to replicas, and does not use the object store. */
+    public static final short END_IN_QUORUM = TAGGED_FIELDS;
+
     /** {@code wal.lane=replicated} on topics, for which earlier releases would use the broker's default WAL. */
     public static final short REPLICATED_NAME = TAGGED_FIELDS;
 

@@ -275,17 +275,16 @@ public final class WalWiring {
                 pacing.flight(),
                 parts.fitted.capacityBytes(lane),
                 config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
+        SlotObjects format = new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES));
+        S3WalServices services = new S3WalServices(
+                runtime.clock(), runtime.scheduler(), executor, runtime.randomness(), runtime.meters());
+        List<String> uris = settings.urisOf(lane);
+        boolean isOnDemand = lane.equals(WalKeys.S3) && uris.isEmpty() && settings.isReplicatedByDefault();
         S3Wal opened = Waiting.indefinitely(
                 "the opening of the " + settings.describe(lane),
-                S3Wal.open(
-                        walConfig,
-                        parts.stores,
-                        settings.urisOf(lane),
-                        parts.registry,
-                        new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)),
-                        new S3WalServices(
-                                runtime.clock(), runtime.scheduler(), executor, runtime.randomness(), runtime.meters()),
-                        onWait));
+                isOnDemand
+                        ? S3Wal.openOnDemand(walConfig, parts.stores, parts.registry, format, services, onWait)
+                        : S3Wal.open(walConfig, parts.stores, uris, parts.registry, format, services, onWait));
         slotWals.put(lane, opened);
         if (opened.isExpress()) {
             Gauge.builder("freshet.wal.replicas.saturated", opened, S3Wal::saturatedStores)

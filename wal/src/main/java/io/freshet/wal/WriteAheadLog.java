@@ -65,6 +65,9 @@ public interface WriteAheadLog extends AutoCloseable {
     /** A broker in {@code rack} reads this log's slots, so the next ones need a copy there. Lasts for 30 seconds. Never blocks. */
     default void expectReaders(String rack) {}
 
+    /** A partition has selected this log. Never blocks. */
+    default void prepare() {}
+
     /** Room for records, in bytes. */
     long capacityBytes();
 

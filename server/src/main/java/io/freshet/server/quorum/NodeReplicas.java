@@ -7,8 +7,10 @@ import io.freshet.broker.config.WalKeys;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.mirror.QuorumRestore;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaNodes;
@@ -59,6 +61,14 @@ public final class NodeReplicas implements Replicas, AutoCloseable {
     @Override
     public boolean sendsThreeCopies() {
         return wantsThreeCopies || FreshetVersion.of(node.image()) < FreshetVersion.BROKER_REPLICAS;
+    }
+
+    /** A restore skips offsets. Its mirror can lack the seal of an earlier WAL, whose end is then only in the object store. */
+    @Override
+    public boolean endsInQuorum(long walEpoch) {
+        MetadataImage image = node.image();
+        return FreshetVersion.of(image) >= FreshetVersion.END_IN_QUORUM
+                && image.offset() - WalEpochs.registration(walEpoch) < QuorumRestore.SKIPPED_OFFSETS;
     }
 
     @Override

@@ -31,6 +31,7 @@ final class ReplicaProtocol {
     private static final byte READ = 3;
     private static final byte GREETING = 4;
     private static final byte CHECK_FENCE = 20;
+    private static final byte COPY = 21;
     private static final byte NO_ERROR = 0;
     private static final List<Replica.Standing> STANDINGS =
             List.of(Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST);
@@ -68,8 +69,17 @@ final class ReplicaProtocol {
 
         @Override
         public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
+            return write(PUT, wal, slot, body);
+        }
+
+        @Override
+        public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+            return write(COPY, wal, slot, body);
+        }
+
+        private CompletableFuture<Void> write(byte type, Key wal, long slot, List<ByteBuffer> body) {
             List<ByteBuffer> parts = new ArrayList<>(body.size() + 1);
-            parts.add(request(PUT, wal).writeLong(slot).written());
+            parts.add(request(type, wal).writeLong(slot).written());
             parts.addAll(body);
             return writes.send(parts).thenAccept(Client::result);
         }
@@ -163,6 +173,9 @@ final class ReplicaProtocol {
                     replica.put(key(in), in.readLong(), List.of(in.readRaw(in.remaining())))
                             .thenApply(done -> out);
                 case CHECK_FENCE -> replica.checkFence(key(in)).thenApply(done -> out);
+                case COPY ->
+                    replica.copy(key(in), in.readLong(), List.of(in.readRaw(in.remaining())))
+                            .thenApply(done -> out);
                 case LIST ->
                     replica.list(key(in), in.readBoolean())
                             .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))

@@ -83,6 +83,11 @@ class ReplicaProbeTest implements Replicas {
 
     private record Voter(CompletableFuture<Status> status) implements Replica {
         @Override
+        public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
             throw new UnsupportedOperationException();
         }

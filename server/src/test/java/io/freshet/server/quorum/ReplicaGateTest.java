@@ -287,6 +287,11 @@ class ReplicaGateTest implements Replica, CheckpointHolder, Permissions {
     }
 
     @Override
+    public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
         lastThread = Thread.currentThread().getName();
         return CompletableFuture.completedFuture(null);

@@ -139,6 +139,7 @@ final class OpenStream implements StreamLog {
                                 + parts.lanes().all().stream()
                                         .map(WalLane::displayName)
                                         .toList()));
+        now.wal().prepare();
         lane = now;
         parts.backpressure().check(now, tail);
         if (!now.equals(before) && parts.backpressure().isOverloaded(before, tail)) {

@@ -71,6 +71,10 @@ final class DiskNodeChaos {
             change(any(nodes.all()));
         }
         if (random.chance(sceneChance)) {
+            if (random.chance(0.3)) {
+                world.counts.add("object store has an outage");
+                world.store.outage(2_000 + anyMs(), random.chance(0.5) ? 1 : Long.MAX_VALUE);
+            }
             takeOver(world.ownerOf(any(world.ledger.streams()).streamId));
         }
         later(TICK_MS, this::start);

@@ -31,6 +31,7 @@ final class DiskNodes {
 
     private static final int MAX_WRITERS = 4;
     private static final int FIRST_CONTROLLER_ID = 50;
+    private static final int MAX_LAG_MS = 2_000;
 
     final ReplicaAudit audit;
     final boolean sendsThreeCopies;
@@ -47,6 +48,10 @@ final class DiskNodes {
     private final double messageIsLost;
     private final double messageIsLate;
     private final long timeoutMs;
+
+    /** When WALs begin to end in the quorum. */
+    private final long levelRaisedAtMs;
+
     private int nextId;
     private int nextControllerId = FIRST_CONTROLLER_ID;
     private int maxDelayMs = 3;
@@ -63,6 +68,7 @@ final class DiskNodes {
         this.messageIsLost = random.chance(0.5) ? random.nextDouble() * 0.05 : 0;
         this.messageIsLate = random.chance(0.5) ? random.nextDouble() * 0.05 : 0;
         this.timeoutMs = random.chance(0.2) ? 10_000 : random.between(300, 2_000);
+        this.levelRaisedAtMs = random.chance(0.7) ? -MAX_LAG_MS : world.time.nowMs() + random.below(20_000);
         int count = random.chance(0.25) ? 3 : (int) random.between(4, 7);
         boolean hasControllers = random.chance(0.3);
         double lacksDisk = random.chance(0.4) ? 0.5 : 0;
@@ -182,7 +188,7 @@ final class DiskNodes {
 
     /** Each process sees changes of the nodes with its own lag. */
     Replicas connect(SimProcess from) {
-        long lagMs = random.below(2_000);
+        long lagMs = random.below(MAX_LAG_MS);
         return new Replicas() {
             private ReplicaNodes seen = ReplicaNodes.NONE;
             private long seenUntilMs;
@@ -199,6 +205,11 @@ final class DiskNodes {
             @Override
             public boolean sendsThreeCopies() {
                 return sendsThreeCopies;
+            }
+
+            @Override
+            public boolean endsInQuorum(long walEpoch) {
+                return world.time.nowMs() - lagMs >= levelRaisedAtMs;
             }
 
             @Override
@@ -236,6 +247,12 @@ final class DiskNodes {
         @Override
         public CompletableFuture<Void> checkFence(Replica.Key wal) {
             return send(replica -> replica.checkFence(wal));
+        }
+
+        @Override
+        public CompletableFuture<Void> copy(Replica.Key wal, long slot, List<ByteBuffer> body) {
+            world.counts.add("slot is copied to a replica");
+            return send(replica -> replica.copy(wal, slot, body));
         }
 
         @Override

@@ -52,6 +52,11 @@ public class ForwardingWal implements WriteAheadLog {
     }
 
     @Override
+    public void prepare() {
+        real.prepare();
+    }
+
+    @Override
     public void expectReaders(String rack) {
         real.expectReaders(rack);
     }

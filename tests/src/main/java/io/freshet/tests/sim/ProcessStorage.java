@@ -27,6 +27,7 @@ import io.freshet.wal.s3.WalStores;
 import io.freshet.wal.slot.S3WalConfig;
 import io.freshet.wal.slot.S3WalServices;
 import io.freshet.wal.slot.SlotFormat;
+import io.freshet.wal.slot.WalRegistry;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -227,6 +228,11 @@ public final class ProcessStorage {
         boolean isS3 = lane.equals(S3_LANE);
         List<SimBucket> stores = buckets == null ? List.of() : isS3 ? buckets.own() : buckets.express();
         S3WalConfig settings = s3Config(isS3 ? place.brokerEpoch : WalEpochs.express(place.brokerEpoch));
+        if (isS3 && world.diskNodes() != null) {
+            WalRegistry registry = world.sabotage.registry(ports.wals());
+            return S3Wal.openOnDemand(settings, walStores, registry, slotFormat(), slotServices(), reason -> {})
+                    .thenAccept(slots -> slotWals.put(lane, slots));
+        }
         return S3Wal.open(
                         settings,
                         walStores,

@@ -122,6 +122,10 @@ public final class SimDriver implements StoreDriver {
     }
 
     private boolean isRejected(CompletableFuture<?> response, String what) {
+        if (store.failsAfterMs() > 0) {
+            fail(store.failsAfterMs(), response, what);
+            return true;
+        }
         if (!store.isStormy() || world.swarm.isHealed()) {
             return false;
         }

@@ -26,6 +26,8 @@ public final class SimStore {
     private Watcher watcher = (key, bytes) -> {};
     private long listRequests;
     private long stormEndsMs;
+    private long outageEndsMs;
+    private long outageDelayMs;
 
     /** Is notified of each put, and of each deletion of an existing object. */
     public interface Watcher {
@@ -100,6 +102,17 @@ public final class SimStore {
     /** Rejects all requests for {@code ms}. */
     public void storm(long ms) {
         stormEndsMs = time.nowMs() + ms;
+    }
+
+    /** Fails all requests for {@code ms}, each after {@code delayMs} or at the end of the outage. It also affects a healed swarm. */
+    void outage(long ms, long delayMs) {
+        outageEndsMs = time.nowMs() + ms;
+        outageDelayMs = delayMs;
+    }
+
+    /** The time after which a request fails; 0 unless there is an outage. */
+    long failsAfterMs() {
+        return Math.max(0, Math.min(outageDelayMs, outageEndsMs - time.nowMs()));
     }
 
     public boolean isStormy() {

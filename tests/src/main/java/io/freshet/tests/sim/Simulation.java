@@ -27,6 +27,7 @@ final class Simulation {
     private static final double SETTLED_BUCKET_RUNS = 0.2;
 
     private static final double QUIET_RUNS = 0.4;
+    private static final double OUTAGE_RUNS = 0.3;
     private static final long QUIET_MS = 3_000;
 
     private final World world;
@@ -113,6 +114,9 @@ final class Simulation {
         DiskNodes nodes = world.diskNodes();
         if (isFine() && nodes != null) {
             rest(nodes);
+        }
+        if (isFine() && nodes != null && world.random.chance(OUTAGE_RUNS)) {
+            takeOverDuringOutage(nodes);
         }
         if (isFine() && (bucketChaos == null || world.random.chance(SETTLED_BUCKET_RUNS))) {
             settle();
@@ -250,6 +254,24 @@ final class Simulation {
         quiet.forEach(SimProducer::stop);
         runUntil(HEAL_LIMIT_MS, () -> quiet.stream().allMatch(SimProducer::isDone), () -> "producers wait: " + quiet);
         checkCopies.run();
+    }
+
+    private void takeOverDuringOutage(DiskNodes nodes) {
+        Ledger.Stream stream = world.ledger.streams().get(0);
+        SimProducer producer = new SimProducer(world, 2_000, stream.streamId);
+        producers.add(producer);
+        producer.start();
+        world.time.runUntilMs(world.time.nowMs() + world.random.between(200, 1_000));
+        OutageTakeover outage = new OutageTakeover(world, nodes, chaos, world.ownerOf(stream.streamId));
+        runUntil(OutageTakeover.SEAL_LIMIT_MS, outage::isSealed, () -> "a takeover waits: " + outage);
+        outage.restartNode();
+        producer.stop();
+        runUntil(OutageTakeover.RESTART_LIMIT_MS, outage::hasRestarted, () -> "a start waits: " + outage);
+        outage.end();
+        runUntil(
+                HEAL_LIMIT_MS,
+                () -> producer.isDone() && world.brokers.stream().allMatch(SimBroker::servesAllItOwns),
+                this::whatIsDown);
     }
 
     private String whatIsDown() {

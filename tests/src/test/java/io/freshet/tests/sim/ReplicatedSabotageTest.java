@@ -120,6 +120,11 @@ class ReplicatedSabotageTest {
             }
 
             @Override
+            public boolean endsInQuorum(long walEpoch) {
+                return real.endsInQuorum(walEpoch);
+            }
+
+            @Override
             public Replica of(int nodeId) {
                 Replica replica = real.of(nodeId);
                 return lying(
@@ -169,6 +174,25 @@ class ReplicatedSabotageTest {
                 return new WalStores(main, real.opener(), real.owner(), 0, real.replicas());
             }
         });
+    }
+
+    @Test
+    void findsThatAReplicaDropsCopies() {
+        requireFound(
+                1,
+                TOO_FEW_COPIES,
+                withReplicas(real -> lying(Replicas.class, real, "of", node -> {
+                    Replica replica = real.of((Integer) node[0]);
+                    return lying(Replica.class, replica, "copy", arguments -> CompletableFuture.completedFuture(null));
+                })));
+    }
+
+    @Test
+    void findsThatATakeoverWaitsForTheObjectStore() {
+        requireFound(
+                1,
+                "a takeover waits",
+                withReplicas(real -> lying(Replicas.class, real, "endsInQuorum", arguments -> false)));
     }
 
     @Test

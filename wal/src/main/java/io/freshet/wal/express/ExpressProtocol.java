@@ -39,7 +39,12 @@ public record ExpressProtocol(Buckets buckets) implements SlotProtocol {
     @Override
     public QuorumSlots<ExpressPlace> slots(WalState wal, SlotFormat format, LaneRetries retries) {
         return new QuorumSlots<>(
-                wal, store -> new ExpressPlace(wal, buckets, store, format, retries), buckets.main(), format, retries);
+                wal,
+                store -> new ExpressPlace(wal, buckets, store, format, retries),
+                buckets.main(),
+                QuorumSlots.MainUse.LISTED,
+                format,
+                retries);
     }
 
     @Override

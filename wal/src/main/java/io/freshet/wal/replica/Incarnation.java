@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -100,6 +101,13 @@ final class Incarnation {
 
     void append(List<SlotFile.Slot> group) throws IOException {
         files.append(group, this::index);
+    }
+
+    void copy(SlotFile.Slot slot) throws IOException {
+        files.appendUnder(slot.wal().mark(), slot, (key, number, location) -> {
+            Optional.ofNullable(wal(key).slots.remove(number)).ifPresent(earlier -> files.count(earlier.file(), -1));
+            index(key, number, location);
+        });
     }
 
     private void index(Replica.Key key, long number, SlotFile.Location location) {

@@ -125,6 +125,16 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
+    public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+        int sizeBytes = body.stream().mapToInt(ByteBuffer::remaining).sum();
+        return submit(open -> {
+                    open.copy(new SlotFile.Slot(wal, slot, body, sizeBytes));
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+
+    @Override
     public CompletableFuture<Contents> list(Key wal, boolean fences) {
         return submit(open -> open.list(wal, fences));
     }

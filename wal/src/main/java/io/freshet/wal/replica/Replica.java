@@ -25,6 +25,12 @@ public interface Replica {
     /** Completes if the replica has had no fence under this mark, and otherwise fails like a put. A node of version 0.5 rejects it. */
     CompletableFuture<Void> checkFence(Key wal);
 
+    /**
+     * Stores a takeover's copy of a slot under the key, whatever its mark and its fence. It replaces an earlier copy, which may be corrupt.
+     * Completes when the slot is synced.
+     */
+    CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body);
+
     /** @param fences whether to reject all further puts. Only then does the response prove that a slot was not confirmed */
     CompletableFuture<Contents> list(Key wal, boolean fences);
 

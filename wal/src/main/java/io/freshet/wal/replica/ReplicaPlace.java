@@ -55,6 +55,12 @@ final class ReplicaPlace extends SlotPlace {
         return fenced;
     }
 
+    /** Stores a verified copy. */
+    CompletableFuture<Void> copy(long slot, ByteBuffer bytes) {
+        return noting(retries.repeat(1, () -> slots.copy(slot, bytes)))
+                .thenRun(() -> dataSizes().put(slot, (long) bytes.remaining()));
+    }
+
     @Override
     protected CompletableFuture<Void> listSlots(long fromSlot) {
         return fence().thenAccept(contents -> {});

@@ -21,6 +21,16 @@ public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) imple
 
     @Override
     public CompletableFuture<PutOutcome> put(SlotKey key, List<ByteBuffer> body) {
+        List<ByteBuffer> parts = split(body);
+        return replicas.call(nodeId, replica -> replica.put(wal, key.slot(), parts))
+                .thenApply(done -> PutOutcome.CREATED);
+    }
+
+    CompletableFuture<Void> copy(long slot, ByteBuffer bytes) {
+        return replicas.call(nodeId, replica -> replica.copy(wal, slot, split(List.of(bytes))));
+    }
+
+    private static List<ByteBuffer> split(List<ByteBuffer> body) {
         List<ByteBuffer> parts = new ArrayList<>(body.size());
         for (ByteBuffer part : body) {
             int step = part.isDirect() ? part.remaining() : MAX_HEAP_PART_BYTES;
@@ -28,8 +38,7 @@ public record ReplicaSlots(Replicas replicas, int nodeId, Replica.Key wal) imple
                 parts.add(part.slice(position, Math.min(step, part.limit() - position)));
             }
         }
-        return replicas.call(nodeId, replica -> replica.put(wal, key.slot(), parts))
-                .thenApply(done -> PutOutcome.CREATED);
+        return parts;
     }
 
     @Override

@@ -45,6 +45,7 @@ final class ReplicaWatch extends StoreWatch {
     private final Replicas replicas;
     private final ReplicaChoice choice;
     private final ThirdCopy thirdCopy;
+    private final PlacementNote note;
 
     /** The last response of each position's replica. */
     private final Map<Integer, Replica.Status> statuses = new HashMap<>();
@@ -71,6 +72,19 @@ final class ReplicaWatch extends StoreWatch {
                 targets.all(), parts.services().clock(), parts.slots().retries());
         targets.use(thirdCopy);
         choice.refresh();
+        this.note = new PlacementNote(main, wal, placement, parts.slots().tasks());
+        note.write();
+    }
+
+    @Override
+    protected CompletableFuture<Void> noteInMain(WalPlacement recorded) {
+        note.update(recorded);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    protected CompletableFuture<?> probeMain() {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -127,6 +141,7 @@ final class ReplicaWatch extends StoreWatch {
 
     @Override
     protected void onTick() {
+        note.write();
         recentEnds.add(lane.endLsn());
         if (recentEnds.size() > TICKS_UNTIL_OVERDUE) {
             recentEnds.remove();

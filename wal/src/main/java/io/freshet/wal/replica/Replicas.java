@@ -30,6 +30,11 @@ public interface Replicas {
         return true;
     }
 
+    /** Whether a WAL is ended without the cluster's object store. Processes may disagree, because only the first seal counts. */
+    default boolean endsInQuorum(long walEpoch) {
+        return false;
+    }
+
     /** @throws FreshetException MISSING if the node is neither a voter nor a registered broker */
     Replica of(int nodeId);
 

@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.slot.QuorumEnd;
 import io.freshet.wal.slot.QuorumListing;
+import io.freshet.wal.slot.QuorumSlots.MainUse;
 import io.freshet.wal.slot.WalExtent;
 import io.freshet.wal.slot.WalKey;
 import io.freshet.wal.slot.WalNotes;
@@ -19,17 +20,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the end of a replicated WAL. Replicas are fenced by their listing, and {@link ReplicaFences} decides which slot is a possible end.
- * No lease is awaited.
+ * No lease is awaited. This rule uses the notes and copies in the cluster's object store; {@link DirectEnd} does without them.
  */
-final class ReplicatedEnd extends QuorumEnd<ReplicaPlace> {
+class ReplicatedEnd extends QuorumEnd<ReplicaPlace> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedEnd.class);
 
     private final ReplicatedProtocol protocol;
     private final Clock clock;
     private final ReplicaFences fences;
 
-    ReplicatedEnd(ReplicatedProtocol protocol, Parts parts, WalState wal) {
-        super(protocol.main(), wal, protocol.slots(wal, parts.format(), parts.retries()), parts.retries());
+    ReplicatedEnd(ReplicatedProtocol protocol, Parts parts, WalState wal, MainUse mainUse) {
+        super(protocol.main(), wal, protocol.slots(wal, mainUse, parts.format(), parts.retries()), parts.retries());
         this.protocol = protocol;
         this.clock = parts.clock();
         this.fences = new ReplicaFences(wal, slots);

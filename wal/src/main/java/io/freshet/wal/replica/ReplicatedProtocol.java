@@ -9,6 +9,7 @@ import io.freshet.wal.slot.EndRule;
 import io.freshet.wal.slot.FenceSearch;
 import io.freshet.wal.slot.LaneRetries;
 import io.freshet.wal.slot.QuorumSlots;
+import io.freshet.wal.slot.QuorumSlots.MainUse;
 import io.freshet.wal.slot.SlotFormat;
 import io.freshet.wal.slot.SlotLane;
 import io.freshet.wal.slot.SlotProtocol;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The replicated WAL: the disks of three nodes, of which any two acknowledge a slot. {@link ThirdCopy} decides which of them receive it,
- * {@link ReplicaWatch} changes them, and {@link ReplicatedEnd} takes the WAL over. See wal/design/replicated-wal.md.
+ * {@link ReplicaWatch} changes them, and {@link DirectEnd} takes the WAL over. See wal/design/replicated-wal.md.
  *
  * @param main the cluster's object store
  */
@@ -62,17 +63,24 @@ public record ReplicatedProtocol(Replicas replicas, ObjectStore main, RestoreGra
 
     @Override
     public QuorumSlots<ReplicaPlace> slots(WalState wal, SlotFormat format, LaneRetries retries) {
+        return slots(wal, MainUse.LAST_RESORT, format, retries);
+    }
+
+    QuorumSlots<ReplicaPlace> slots(WalState wal, MainUse mainUse, SlotFormat format, LaneRetries retries) {
         AtomicInteger responses = new AtomicInteger();
         return new QuorumSlots<>(
                 wal,
                 store -> new ReplicaPlace(wal, replicas, store, responses, format, retries),
                 main,
+                mainUse,
                 format,
                 retries);
     }
 
     @Override
     public EndRule endRule(EndRule.Parts parts, WalState wal) {
-        return new ReplicatedEnd(this, parts, wal);
+        return replicas.endsInQuorum(wal.brokerEpoch())
+                ? new DirectEnd(this, parts, wal)
+                : new ReplicatedEnd(this, parts, wal, MainUse.LISTED);
     }
 }

@@ -78,14 +78,23 @@ final class SlotFiles {
         SlotFile file = active;
         active = null;
         if (file == null || file.endPosition() >= parts.fileBytes()) {
-            file = next();
+            file = next(mark);
         }
         file.append(group, visitor);
         active = file;
     }
 
+    /** The name of a file holds the mark of its slots, so a slot under an earlier mark gets a file of its own. */
+    void appendUnder(String slotMark, SlotFile.Slot slot, SlotFile.Visitor visitor) throws IOException {
+        if (slotMark.equals(mark)) {
+            append(List.of(slot), visitor);
+        } else {
+            next(slotMark).append(List.of(slot), visitor);
+        }
+    }
+
     /** Reuses the newest free file, so that surplus files expire. */
-    private SlotFile next() throws IOException {
+    private SlotFile next(String mark) throws IOException {
         long salt = parts.randomness().nextLong();
         Optional<SlotFile> free = freeFor(0).reduce((older, newer) -> newer);
         if (free.isEmpty() && parts.disk().freeBytes() < RESERVED_BYTES) {

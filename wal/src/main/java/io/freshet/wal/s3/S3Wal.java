@@ -3,7 +3,6 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
@@ -27,7 +26,6 @@ import io.freshet.wal.slot.SlotWrite;
 import io.freshet.wal.slot.StoreStatus;
 import io.freshet.wal.slot.StoreWatch;
 import io.freshet.wal.slot.WalKey;
-import io.freshet.wal.slot.WalNotes;
 import io.freshet.wal.slot.WalRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +62,6 @@ public final class S3Wal implements WriteAheadLog {
 
     private static final long URGENT_UPLOAD_AGE_MS = 1_000;
     private static final long AWAITED_UPLOAD_AGE_MS = 100;
-    private static final long END_NOTE_TIMEOUT_MS = 2_000;
 
     private final S3WalConfig config;
     private final SerialTasks tasks;
@@ -74,11 +71,12 @@ public final class S3Wal implements WriteAheadLog {
     private final SlotTrimmer trimmer;
     private final SlotLane lane;
 
-    private final WalStores stores;
     private final LaneRetries retries;
+    private final WalClosing closing;
     private final boolean isInMainStore;
     private final SlotProtocol.UploadLimits uploadLimits;
     private final @Nullable StoreWatch watch;
+    private final @Nullable LateOpening lateOpening;
     private final @Nullable FenceCheck fenceCheck;
 
     private S3Wal(
@@ -90,7 +88,6 @@ public final class S3Wal implements WriteAheadLog {
             SerialTasks tasks,
             WalOpening.Opened opened) {
         this.config = config;
-        this.stores = stores;
         this.tasks = tasks;
         this.metrics = new S3WalMetrics(services.meters(), WalEpochs.lane(config.brokerEpoch()));
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
@@ -98,6 +95,7 @@ public final class S3Wal implements WriteAheadLog {
         SlotProtocol protocol = stores.protocolOf(opened.placement());
         this.uploadLimits = protocol.uploadLimits();
         WalKey key = new WalKey(config.brokerId(), config.brokerEpoch());
+        this.closing = new WalClosing(key, opened.placement(), stores, registry, retries);
         SlotTargets targets =
                 new SlotTargets(protocol.stores(key, opened.placement(), tasks, retries), opened.placement());
         this.trimmer = new SlotTrimmer(registry, retries, targets, key, this::fail);
@@ -112,6 +110,7 @@ public final class S3Wal implements WriteAheadLog {
                 config.flight().minHedgeDelayMs());
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
         this.lane = new SlotLane(parts, uploadLimits, entries, pendingBytes, opened.proof());
+        this.lateOpening = opened.isRegistered() ? null : new LateOpening(parts, lane);
         this.watch = protocol.watch(parts, opened.placement(), lane).orElse(null);
         this.fenceCheck = protocol.fenceSearch(parts, opened.placement(), lane)
                 .map(search -> new FenceCheck(search, lane.fenceWatch(), services.clock()))
@@ -174,6 +173,27 @@ public final class S3Wal implements WriteAheadLog {
                 .thenApplyAsync(opened -> new S3Wal(config, stores, registry, format, services, tasks, opened), tasks);
     }
 
+    /** As {@link #open}, for a WAL in the cluster's object store. The quorum learns of it only after {@link #prepare} or an append. */
+    public static CompletableFuture<S3Wal> openOnDemand(
+            S3WalConfig config,
+            WalStores stores,
+            WalRegistry registry,
+            SlotFormat format,
+            S3WalServices services,
+            Consumer<String> onWait) {
+        SerialTasks tasks = new SerialTasks(services.executor());
+        return new WalOpening(config, stores, registry, format, tasks, services)
+                .runUnregistered(onWait)
+                .thenApplyAsync(opened -> new S3Wal(config, stores, registry, format, services, tasks, opened), tasks);
+    }
+
+    @Override
+    public void prepare() {
+        if (lateOpening != null) {
+            lateOpening.request();
+        }
+    }
+
     private void registerGauges() {
         metrics.gauge("inflight", "Slots in flight to the object store", lane, SlotLane::slotsInFlight);
         metrics.gauge("used", "Bytes of slots that have not been trimmed", this, S3Wal::usedBytes);
@@ -206,6 +226,7 @@ public final class S3Wal implements WriteAheadLog {
                             + config.flight().maxRecordBytes()
                             + "; split the entry, or configure a larger record limit");
         }
+        prepare();
         pendingBytes.add(size);
         entries.offer(entry);
         tasks.wake();
@@ -300,6 +321,9 @@ public final class S3Wal implements WriteAheadLog {
      * @param unfencedAtWallMs the same time on the wall clock
      */
     public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
+        if (lateOpening != null && !lateOpening.isOpen()) {
+            return CompletableFuture.completedFuture(false); // a failover would not fence it
+        }
         return fenceCheck == null || (watch != null && !isExpress() && watch.isDegraded())
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.completedFuture(new FenceWatch.Proof(unfencedAtNs, unfencedAtWallMs))
@@ -395,14 +419,7 @@ public final class S3Wal implements WriteAheadLog {
         if (isInMainStore || !(isExpress() || agreesWithTakeover())) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> noted = new CompletableFuture<>();
-        Scheduler.Cancellable timeout = retries.after(END_NOTE_TIMEOUT_MS, () -> noted.complete(null));
-        retries.repeat(1, () -> WalNotes.proposeEnd(stores.main(), config.brokerId(), config.brokerEpoch(), endLsn()))
-                .whenComplete((end, error) -> {
-                    timeout.cancel();
-                    noted.complete(null);
-                });
-        return noted;
+        return closing.end(startLsn(), endLsn());
     }
 
     /** The takeover of an S3 WAL counts abandoned slots too, unless the end shows that nothing is left to read. */

@@ -99,11 +99,19 @@ public final class S3WalRecovery {
     }
 
     private CompletableFuture<Void> endAndSeal(WalState wal) {
-        EndRule rule = stores.protocolOf(wal.placement())
-                .endRule(new EndRule.Parts(writerId, registry, format, tasks, retries, clock), wal);
+        EndRule.Parts parts = new EndRule.Parts(writerId, registry, format, tasks, retries, clock);
+        return endAndSeal(wal, stores.protocolOf(wal.placement()).endRule(parts, wal));
+    }
+
+    private CompletableFuture<Void> endAndSeal(WalState wal, EndRule rule) {
         return rule.find()
                 .thenCompose(end -> read(wal, end))
-                .thenCompose(content -> rule.confirm().thenCompose(confirmed -> seal(wal, content)));
+                .handle((content, error) -> error != null
+                        ? rule.afterFailure(FreshetException.of(error)).thenCompose(next -> endAndSeal(wal, next))
+                        : rule.confirm()
+                                .thenCompose(confirmed -> seal(wal, content))
+                                .thenRun(() -> rule.onSealed(content.endSlot())))
+                .thenCompose(next -> next);
     }
 
     /** Verifies every slot. The seal records the end offsets of the streams in them. */

@@ -66,16 +66,23 @@ final class WalOpening {
      * @param proof a time at which the new WAL cannot have been fenced, because the quorum did not know of it. It is taken before the
      *     quorum is asked, because the process may be suspended after the response
      */
-    record Opened(WalPlacement placement, FenceWatch.Proof proof) {}
+    record Opened(WalPlacement placement, FenceWatch.Proof proof, boolean isRegistered) {}
+
+    /** For a WAL in the cluster's object store that {@link LateOpening} registers. */
+    CompletableFuture<Opened> runUnregistered(Consumer<String> onWait) {
+        return sealEarlier(onWait).thenApply(done -> new Opened(WalPlacement.MAIN, FenceWatch.Proof.now(clock), false));
+    }
+
+    private CompletableFuture<Void> sealEarlier(Consumer<String> onWait) {
+        return CompletableFuture.supplyAsync(() -> registry.wals(config.brokerId()), tasks)
+                .thenCompose(wals -> sealAll(wals, onWait));
+    }
 
     CompletableFuture<Opened> run(List<String> uris, Consumer<String> onWait) {
-        return CompletableFuture.supplyAsync(() -> registry.wals(config.brokerId()), tasks)
-                .thenCompose(wals -> sealAll(wals, onWait))
-                .thenComposeAsync(done -> claim(uris), tasks)
-                .thenCompose(placement -> {
-                    Opened opened = new Opened(placement, FenceWatch.Proof.now(clock));
-                    return register(placement).thenApply(done -> opened);
-                });
+        return sealEarlier(onWait).thenComposeAsync(done -> claim(uris), tasks).thenCompose(placement -> {
+            Opened opened = new Opened(placement, FenceWatch.Proof.now(clock), true);
+            return register(placement).thenApply(done -> opened);
+        });
     }
 
     private CompletableFuture<WalPlacement> claim(List<String> uris) {
@@ -101,9 +108,12 @@ final class WalOpening {
         if (placement.isMain()) {
             return retries.repeat(TRIES, () -> registry.open(brokerId, walEpoch));
         }
-        return retries.repeat(TRIES, () -> registry.place(brokerId, walEpoch, placement))
-                .thenCompose(done -> awaitStore(() -> retries.repeat(
-                        TRIES, () -> WalNotes.writePlacement(stores.main(), brokerId, walEpoch, placement))));
+        CompletableFuture<Void> placed = retries.repeat(TRIES, () -> registry.place(brokerId, walEpoch, placement));
+        if (placement.isReplicated()) {
+            return placed; // its note is written in the background
+        }
+        return placed.thenCompose(done -> awaitStore(() ->
+                retries.repeat(TRIES, () -> WalNotes.writePlacement(stores.main(), brokerId, walEpoch, placement))));
     }
 
     private long registration() {

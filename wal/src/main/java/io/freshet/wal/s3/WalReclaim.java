@@ -25,6 +25,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * prefix is deleted. Runs on every broker; only the lease holder is active. The quorum rejects an unsafe request to free a WAL, so the
  * lease only avoids duplicate work.
  *
- * <p>Single writer: everything runs as a task on the executor of the services, one step at a time.
+ * <p>Single writer: everything runs as a task on the executor of the services.
  */
 public final class WalReclaim implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalReclaim.class);
@@ -61,6 +63,7 @@ public final class WalReclaim implements AutoCloseable {
     private final Counter freedWals;
     private final Counter retiredWals;
     private boolean isBusy;
+    private boolean isCleaning;
     private volatile boolean isClosed;
 
     /**
@@ -117,15 +120,20 @@ public final class WalReclaim implements AutoCloseable {
         }
         isBusy = true;
         RetryLoop.start(() -> parts.lease.lease("reclaim-sealed-wals", 2 * config.periodMs() + 60_000))
-                .thenCompose(isMine -> isMine ? work(freeable, old) : CompletableFuture.completedFuture(null))
+                .thenCompose(isMine ->
+                        isMine ? freeAll(freeable).thenRunAsync(() -> clean(freeable, old), tasks) : nothing())
                 .whenComplete((done, error) -> tasks.execute(() -> {
                     isBusy = false;
-                    if (error != null && !isClosed) {
-                        LOG.warn(
-                                "Failed to reclaim sealed S3 WALs; will retry: {}",
-                                FreshetException.of(error).getMessage());
-                    }
+                    logFailure(error);
                 }));
+    }
+
+    private void logFailure(@Nullable Throwable error) {
+        if (error != null && !isClosed) {
+            LOG.warn(
+                    "Failed to reclaim sealed S3 WALs; will retry: {}",
+                    FreshetException.of(error).getMessage());
+        }
     }
 
     private List<WalState> freeable() {
@@ -177,15 +185,37 @@ public final class WalReclaim implements AutoCloseable {
         return found;
     }
 
-    private CompletableFuture<Void> work(List<WalState> freeable, List<WalState> old) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> freeAll(List<WalState> freeable) {
+        CompletableFuture<Void> done = nothing();
         for (WalState wal : freeable) {
-            done = done.thenCompose(former -> isClosed ? nothing() : free(wal));
+            done = done.thenCompose(former -> isClosed || wal.isFreed() ? nothing() : trim(wal, () -> freed(wal)));
+        }
+        return done;
+    }
+
+    private CompletableFuture<Void> freed(WalState wal) {
+        freedWals.increment();
+        LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.nameOf(wal));
+        return nothing();
+    }
+
+    /** Uses the object store. Freeing does not wait for this, because replicas keep their slots until their WAL is freed. */
+    private void clean(List<WalState> freeable, List<WalState> old) {
+        if (isCleaning) {
+            return;
+        }
+        isCleaning = true;
+        CompletableFuture<Void> done = nothing();
+        for (WalState wal : freeable) {
+            done = done.thenCompose(former -> isClosed ? nothing() : empty(wal));
         }
         for (WalState wal : old) {
             done = done.thenCompose(former -> isClosed ? nothing() : retireIfOld(wal));
         }
-        return done;
+        done.whenComplete((cleaned, error) -> tasks.execute(() -> {
+            isCleaning = false;
+            logFailure(error);
+        }));
     }
 
     private static CompletableFuture<Void> nothing() {
@@ -193,16 +223,13 @@ public final class WalReclaim implements AutoCloseable {
     }
 
     /** The trim is repeated for a freed WAL, because its slots may be deleted only when the metadata mirror has the trim. */
-    private CompletableFuture<Void> free(WalState wal) {
+    private CompletableFuture<Void> empty(WalState wal) {
+        return trim(wal, () -> removal.deleteSlots(wal).thenRunAsync(() -> emptied.add(WalKey.of(wal)), tasks));
+    }
+
+    private CompletableFuture<Void> trim(WalState wal, Supplier<CompletableFuture<Void>> next) {
         return retries.repeat(TRIES, () -> parts.registry.trim(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()))
-                .thenCompose(trimmed -> {
-                    if (!wal.isFreed()) {
-                        freedWals.increment();
-                        LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.nameOf(wal));
-                    }
-                    return removal.deleteSlots(wal);
-                })
-                .thenRun(() -> tasks.execute(() -> emptied.add(WalKey.of(wal))))
+                .thenCompose(trimmed -> next.get())
                 .exceptionallyCompose(error -> {
                     // The quorum knows better than this copy of the metadata: a later look will see why.
                     FreshetException rejection = FreshetException.of(error);

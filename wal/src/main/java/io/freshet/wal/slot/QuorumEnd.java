@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -51,11 +52,25 @@ public abstract class QuorumEnd<P extends SlotPlace> implements EndRule {
     }
 
     @Override
-    public final CompletableFuture<End> find() {
+    public CompletableFuture<End> find() {
         QuorumListing listing = slots.list(wal.startSlot());
         CompletableFuture<OptionalLong> notedEnd =
                 retries.verified(TRIES, () -> WalNotes.readEnd(main, wal.brokerId(), wal.brokerEpoch()));
-        return endSlot(listing, notedEnd).thenApply(end -> new End(end, slots, slots.knownSizes(end)));
+        return endSlot(listing, notedEnd).thenApply(this::endAt);
+    }
+
+    /** Finds a possible end, and copies the slots below it that need it, without proposing that end. */
+    protected final CompletableFuture<End> findUnnoted() {
+        return possibleEnd(slots.list(wal.startSlot())).thenApply(this::endAt);
+    }
+
+    private End endAt(long end) {
+        return new End(end, slots, slots.knownSizes(end));
+    }
+
+    /** Stores a second copy of a slot. */
+    protected CompletableFuture<Void> copy(long slot, ByteBuffer bytes) {
+        return slots.main().put(slot, bytes);
     }
 
     /** Completes with the end, when it is in the cluster's object store and every slot below it has had two copies. */
@@ -140,7 +155,7 @@ public abstract class QuorumEnd<P extends SlotPlace> implements EndRule {
         return new Copying(wal.startSlot(), end, slot -> true).run();
     }
 
-    /** Copies the slots that are in only one store to the cluster's object store. */
+    /** Copies the slots that are in only one store. */
     private final class Copying {
         private final LongPredicate isRead;
         private long next;
@@ -177,7 +192,7 @@ public abstract class QuorumEnd<P extends SlotPlace> implements EndRule {
             slots.fetch(slot)
                     .thenCompose(copy -> slots.isRedundant(slot)
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : slots.main().put(slot, copy.bytes()))
+                            : copy(slot, copy.bytes()))
                     .whenComplete((copied, error) -> {
                         if (error != null && FreshetException.of(error).kind() != ErrorKind.CORRUPT) {
                             next = Long.MAX_VALUE;

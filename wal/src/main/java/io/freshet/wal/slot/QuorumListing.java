@@ -3,7 +3,6 @@ package io.freshet.wal.slot;
 
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalPlacement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,11 +28,10 @@ public final class QuorumListing {
     private int listedStores;
     private int failedStores;
 
-    QuorumListing(List<SlotPlace> stores, SlotPlace main, LaneRetries retries) {
+    QuorumListing(List<SlotPlace> stores, List<SlotPlace> places, LaneRetries retries) {
         this.stores = stores;
-        this.places = new ArrayList<>(stores);
+        this.places = places;
         this.retries = retries;
-        places.add(main);
     }
 
     QuorumListing start(long fromSlot) {

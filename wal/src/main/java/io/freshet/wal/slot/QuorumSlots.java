@@ -34,15 +34,34 @@ public final class QuorumSlots<P extends SlotPlace> implements SlotSource {
     private final List<P> stores;
     private final BucketPlace main;
     private final List<SlotPlace> places = new ArrayList<>();
+    private final MainUse mainUse;
+
+    /** How the copies in the cluster's object store are found. */
+    public enum MainUse {
+        LISTED,
+
+        /** A read asks for them when the stores have failed it, or are slow. */
+        LAST_RESORT,
+
+        IGNORED
+    }
 
     public QuorumSlots(
-            WalState wal, Function<WalStore, P> placeOf, ObjectStore main, SlotFormat format, LaneRetries retries) {
+            WalState wal,
+            Function<WalStore, P> placeOf,
+            ObjectStore main,
+            MainUse mainUse,
+            SlotFormat format,
+            LaneRetries retries) {
         this.wal = wal;
+        this.mainUse = mainUse;
         this.retries = retries;
         this.stores = wal.placement().stores().stream().map(placeOf).toList();
         this.main = new BucketPlace(main.describe(), () -> main, wal, format, retries);
         places.addAll(stores);
-        places.add(this.main);
+        if (mainUse != MainUse.IGNORED) {
+            places.add(this.main);
+        }
     }
 
     public List<P> stores() {
@@ -55,7 +74,8 @@ public final class QuorumSlots<P extends SlotPlace> implements SlotSource {
 
     /** A listing may miss slots, so it proves no absence. */
     QuorumListing list(long fromSlot) {
-        return new QuorumListing(List.copyOf(stores), main, retries).start(fromSlot);
+        return new QuorumListing(List.copyOf(stores), List.copyOf(mainUse == MainUse.LISTED ? places : stores), retries)
+                .start(fromSlot);
     }
 
     /** The size of a slot's data, or 0 if none is known. */

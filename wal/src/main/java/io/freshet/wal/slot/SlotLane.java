@@ -59,6 +59,7 @@ public final class SlotLane implements SlotWrite.Listener {
     private boolean isProving;
     private boolean isClosing;
     private boolean isHurried;
+    private boolean isHeld;
     private long stallLoggedAtNs;
     private volatile long ackedSlots;
     private volatile long lastExpeditedSlot = -1;
@@ -115,6 +116,11 @@ public final class SlotLane implements SlotWrite.Listener {
 
     private long now() {
         return parts.services.clock().nanoTime();
+    }
+
+    /** While it is held, the lane puts no slot. Within a task. */
+    public void hold(boolean holds) {
+        isHeld = holds;
     }
 
     /** The open batch is put without waiting for company. Within a task. */
@@ -181,6 +187,7 @@ public final class SlotLane implements SlotWrite.Listener {
     private boolean isBatchReady() {
         batch.gather(now());
         return !batch.isEmpty()
+                && !isHeld
                 && inFlight.size() < config.flight().maxSlots()
                 && (inFlight.isEmpty()
                         || inFlightBytes + batch.sizeBytes() <= config.flight().maxBytes())

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * changes the placement accordingly.
  *
  * <p>Copies in a store that has lost its mark stop counting. Its position is filled again, under a new mark, when all slots that were
- * acknowledged with its help have been trimmed and both the quorum and the cluster's object store have the new mark. A position whose
+ * acknowledged with its help have been trimmed and the new mark is recorded. A position whose
  * store was unavailable when the WAL was opened is filled in the same way.
  *
  * <p>An unavailable store that holds no needed slots can be withdrawn: its copies stop counting, and then its mark is removed from the
@@ -105,6 +105,16 @@ public abstract class StoreWatch {
         return false;
     }
 
+    /** Writes a placement that the quorum has recorded to the cluster's object store, for the tools. Called within a task. */
+    protected CompletableFuture<Void> noteInMain(WalPlacement recorded) {
+        return WalNotes.writePlacement(main, wal.brokerId(), wal.brokerEpoch(), recorded);
+    }
+
+    /** Fails if {@link #noteInMain} would. */
+    protected CompletableFuture<?> probeMain() {
+        return main.stat(ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()));
+    }
+
     protected void onTick() {}
 
     /** The state of a store may have changed. */
@@ -180,10 +190,10 @@ public abstract class StoreWatch {
         return parts.trimmer().startLsn() >= neededUntil(store);
     }
 
-    /** Admitting a store needs the cluster's object store and the quorum, so a withdrawal during an outage would stop writes until it ends. */
+    /** A withdrawal while no store can be admitted would stop writes until that outage ends. */
     private void withdrawIfMainResponds() {
         isProbing = true;
-        RetryLoop.start(() -> main.stat(ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch())))
+        RetryLoop.start(() -> probeMain().thenRun(() -> {}))
                 .thenCompose(stat -> parts.registry().refreshed(wal.brokerId(), wal.brokerEpoch()))
                 .whenComplete((stat, error) -> parts.slots().tasks().execute(() -> {
                     isProbing = false;
@@ -285,7 +295,7 @@ public abstract class StoreWatch {
         isNoting = true;
         WalPlacement next = placement;
         return RetryLoop.start(() -> parts.registry().place(wal.brokerId(), wal.brokerEpoch(), next))
-                .thenCompose(noted -> WalNotes.writePlacement(main, wal.brokerId(), wal.brokerEpoch(), next))
+                .thenComposeAsync(noted -> noteInMain(next), parts.slots().tasks())
                 .whenCompleteAsync(
                         (done, error) -> {
                             isNoting = false;

@@ -9,7 +9,9 @@ import io.freshet.wal.replica.RestoreGrace;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.freshet.wal.slot.S3WalConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,21 +53,67 @@ final class ExpressCluster {
     CompletableFuture<S3Wal> start(List<String> uris) {
         SimRuntime.Host host = runtime.host();
         long epoch = quorum.register();
-        S3WalConfig config = new S3WalConfig(
-                BROKER,
-                uris.size() == 1 ? epoch : WalEpochs.express(epoch),
-                batching,
-                S3WalConfig.Flight.FAST,
-                S3WalConfig.DEFAULT_CAPACITY_BYTES,
-                S3WalConfig.DEFAULT_FENCE_RETENTION_MS);
         return S3Wal.open(
-                config,
+                config(uris.size() == 1 ? epoch : WalEpochs.express(epoch)),
                 stores(host, URIS),
                 uris,
                 quorum.client(host, epoch),
                 new SimpleSlots(),
                 host.services(new SimpleMeterRegistry()),
                 reason -> lastWait = reason);
+    }
+
+    /** The S3 WAL of a broker whose default is the replicated WAL. */
+    S3Wal openOnDemand() {
+        SimRuntime.Host host = runtime.host();
+        long epoch = quorum.register();
+        return runtime.await(S3Wal.openOnDemand(
+                config(epoch),
+                stores(host, URIS),
+                quorum.client(host, epoch),
+                new SimpleSlots(),
+                host.services(new SimpleMeterRegistry()),
+                reason -> lastWait = reason));
+    }
+
+    private S3WalConfig config(long walEpoch) {
+        return new S3WalConfig(
+                BROKER,
+                walEpoch,
+                batching,
+                S3WalConfig.Flight.FAST,
+                S3WalConfig.DEFAULT_CAPACITY_BYTES,
+                S3WalConfig.DEFAULT_FENCE_RETENTION_MS);
+    }
+
+    /** Reads the records of stream 1 in the first WAL, and returns their offsets. */
+    List<Long> readSealed() {
+        SimRuntime.Host host = runtime.host();
+        SealedWals sealed = new SealedWals(
+                SealedWals.Bounds.DEFAULT,
+                stores(host, URIS),
+                quorum.catalog(),
+                quorum.client(host, Long.MAX_VALUE),
+                new SimpleSlots(),
+                host.services(new SimpleMeterRegistry()));
+        List<Long> offsets = new ArrayList<>();
+        runtime.await(sealed.read(sealed.holding(1, 0).get(0), 1, 0, (epoch, base, end, payload) -> offsets.add(base)));
+        return offsets;
+    }
+
+    /** Frees the sealed WALs, as if all records were uploaded. */
+    WalReclaim reclaim() {
+        SimRuntime.Host host = runtime.host();
+        return new WalReclaim(
+                new WalReclaim.Config(100, S3WalConfig.DEFAULT_FENCE_RETENTION_MS),
+                new WalReclaim.Parts(
+                        stores(host, URIS),
+                        new SimpleSlots(),
+                        quorum.catalog(),
+                        quorum.client(host, Long.MAX_VALUE),
+                        streamId -> OptionalLong.empty(),
+                        (job, durationMs) -> CompletableFuture.completedFuture(true)),
+                host.services(new SimpleMeterRegistry()));
     }
 
     S3Wal open() {

@@ -3,7 +3,6 @@ package io.freshet.wal.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.replica.ReplicaNodes.Role;
 import io.freshet.wal.slot.S3WalConfig;
 import io.freshet.wal.slot.StoreStatus;
@@ -281,8 +280,6 @@ class ReplicaChangesTest {
         runtime.await(cluster.takeOver(List.of()));
 
         assertThat(cluster.wal().sealedEndSlot()).isEqualTo(200);
-        assertThat(cluster.main.keys().stream().flatMap(key -> ObjectKeys.slot(key).stream()))
-                .singleElement()
-                .matches(slot -> slot.number() == 199);
+        assertThat(nodes.copies).containsExactly("199 to 4");
     }
 }

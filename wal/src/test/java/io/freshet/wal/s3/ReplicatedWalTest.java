@@ -168,8 +168,20 @@ class ReplicatedWalTest {
         long startMs = runtime.wallMs();
         assertThat(takeOver()).isEqualTo(2);
         assertThat(runtime.wallMs() - startMs).isLessThan(ExpressCluster.LEASE_MS / 4);
-        assertThat(cluster.main.keys()).contains(slotKey(1)).doesNotContain(slotKey(0));
+        assertThat(voters.copies).containsExactlyInAnyOrder("1 to 0", "1 to 2");
         assertThat(append(wal).isFailed()).isTrue();
+    }
+
+    @Test
+    void belowLevel7ATakeoverCopiesToTheObjectStore() {
+        voters.endsInQuorum = false;
+        writeTwoSlots();
+        voters.down.add(0);
+
+        assertThat(takeOver()).isEqualTo(2);
+
+        assertThat(voters.copies).isEmpty();
+        assertThat(cluster.main.keys()).contains(slotKey(1)).doesNotContain(slotKey(0));
     }
 
     private String slotKey(long slot) {

@@ -31,9 +31,11 @@ final class SimReplicas implements Replicas {
     /** The nodes to which puts were sent. */
     final List<Integer> receivers = new ArrayList<>();
 
+    final List<String> copies = new ArrayList<>();
     final Map<Integer, Long> putDelaysMs = new HashMap<>();
     Role role = Role.CONTROLLER;
     boolean sendsThreeCopies = true;
+    boolean endsInQuorum = true;
 
     private final Map<Integer, String> racks = new TreeMap<>();
     private final SimRuntime runtime;
@@ -93,6 +95,11 @@ final class SimReplicas implements Replicas {
     }
 
     @Override
+    public boolean endsInQuorum(long walEpoch) {
+        return endsInQuorum;
+    }
+
+    @Override
     public Replica of(int nodeId) {
         Replica replica = Optional.ofNullable(replicas.get(nodeId)).orElseThrow(() -> Replicas.notAMember(nodeId));
         if (down.contains(nodeId)) {
@@ -130,6 +137,12 @@ final class SimReplicas implements Replicas {
         @Override
         public CompletableFuture<Void> checkFence(Key wal) {
             return real.checkFence(wal);
+        }
+
+        @Override
+        public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+            copies.add(slot + " to " + nodeId);
+            return real.copy(wal, slot, body);
         }
 
         @Override

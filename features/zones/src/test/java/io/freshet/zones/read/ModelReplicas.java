@@ -61,6 +61,11 @@ final class ModelReplicas implements Replicas {
         }
 
         @Override
+        public CompletableFuture<Void> copy(Key wal, long slot, List<ByteBuffer> body) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Void> put(Key wal, long slot, List<ByteBuffer> body) {
             throw new UnsupportedOperationException();
         }
