@@ -112,10 +112,10 @@ groups:
       - alert: FreshetWalUnsealed
         expr: freshet_wal_s3_takeover_unsealed > 0
         for: 2m
-        labels: {severity: warning, check: partitions_offline}
+        labels: {severity: warning, check: wal_blocked}
         annotations:
           summary: "{{ $value }} WALs of failed brokers are not sealed"
-          description: Their partitions cannot accept writes. Check freshet_wal_s3_takeover_failures_total and the WAL's stores.
+          description: Their partitions cannot accept writes. Start the nodes that are down, and check the object store. freshet storage end-wal --http HOST:PORT lists the blocked WALs.
       - alert: FreshetStoreRefuses
         expr: sum by (instance, op) (rate(freshet_objectstore_requests_total{outcome=~"unavailable|throttled|indeterminate|denied"}[5m])) > 0.1 * sum by (instance, op) (rate(freshet_objectstore_requests_total[5m]))
         for: 5m

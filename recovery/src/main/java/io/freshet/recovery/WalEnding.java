@@ -62,8 +62,15 @@ public final class WalEnding {
      * @param slotsBehind the number of later slots that exist and are discarded
      * @param slotsKept the number of slots before the end that the cluster's object store keeps for an express WAL
      * @param losses what is discarded besides, and why, one sentence each
+     * @param isReplicated if so, {@code isEnded} means only that the brokers may end the WAL
      */
-    public record Report(String slot, long slotsBehind, boolean isEnded, long slotsKept, List<String> losses) {}
+    public record Report(
+            String slot,
+            long slotsBehind,
+            boolean isEnded,
+            long slotsKept,
+            List<String> losses,
+            boolean isReplicated) {}
 
     private WalEnding(OpenStore main, Options options, PlacedWals placed, ParallelReads reads) {
         this.main = main;
@@ -140,7 +147,8 @@ public final class WalEnding {
                 missing.laterSlots(),
                 options.acceptsLoss() && missing.endWal(),
                 0,
-                List.of());
+                List.of(),
+                false);
     }
 
     /** Brokers read no slot from a store that has lost its mark. An end of 0 lets them seal the WAL without it. */
@@ -156,7 +164,8 @@ public final class WalEnding {
                 listed.size(),
                 options.acceptsLoss(),
                 0,
-                List.of("all records of the " + wal + " that were not uploaded: " + wal.describeProblems()));
+                List.of("all records of the " + wal + " that were not uploaded: " + wal.describeProblems()),
+                false);
     }
 
     /** Includes stores that have lost their mark: a slot verifies against its key, so what is left in them is valid. */
@@ -179,8 +188,8 @@ public final class WalEnding {
                 0,
                 List.of("any records of the " + wal
                         + " from the first slot on that no replica supplies, up to 10 seconds of writes, or more if uploads were failing."
-                        + " Nothing is lost if two of its three replicas are intact. Otherwise, the brokers first wait for each replica's node"
-                        + " to respond or to be removed from the cluster"));
+                        + " Nothing is lost if two of its three replicas are intact"),
+                true);
     }
 
     private Report endExpress(PlacedWal wal, long fromSlot) {
@@ -213,7 +222,7 @@ public final class WalEnding {
         }
         losses.replaceAll(loss -> wal.problems().isEmpty() ? loss : loss + ": " + wal.describeProblems());
         losses.addAll(describe(discarded));
-        return new Report(wal.key(end), discarded.size(), options.acceptsLoss(), kept.size(), losses);
+        return new Report(wal.key(end), discarded.size(), options.acceptsLoss(), kept.size(), losses, false);
     }
 
     /** A corrupt end blocks a takeover too. It is replaced. */

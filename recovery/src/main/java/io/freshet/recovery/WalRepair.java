@@ -8,7 +8,9 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.recovery.repair.LostRecords;
 import io.freshet.recovery.repair.OffsetRange;
 import io.freshet.server.inspect.StorageResponses;
+import io.freshet.wal.replica.EndProof;
 import io.freshet.wal.slot.WalExtent;
+import io.freshet.wal.slot.WalNotes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the slots that block the takeover of a failed broker's S3, express or replicated WAL. The methods block. */
 public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, String>> partitionNames) {
@@ -27,8 +30,29 @@ public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, St
      *
      * @param remedy what the operator must do because a repair cannot end the WAL; empty if it can
      * @param lost the offsets that ending it discards, for the partitions that have records in later slots
+     * @param replicas null unless this is a replicated WAL that is not sealed
      */
-    public record BlockedWal(String slot, String damage, String remedy, List<LostRecords> lost) {}
+    public record BlockedWal(
+            String slot,
+            String damage,
+            String remedy,
+            List<LostRecords> lost,
+            @Nullable Replicas replicas) {
+        BlockedWal(String slot, String damage, String remedy, List<LostRecords> lost) {
+            this(slot, damage, remedy, lost, null);
+        }
+
+        /** Whether {@link #acceptLoss} helps. */
+        public boolean needsConsent() {
+            return replicas == null ? remedy.isEmpty() : !replicas.lossAccepted;
+        }
+    }
+
+    /**
+     * @param loss what ending the WAL discards
+     * @param awaited what brokers need even after the loss is accepted; empty if nothing
+     */
+    public record Replicas(boolean lossAccepted, String loss, String awaited) {}
 
     /** Writes nothing. */
     public List<BlockedWal> find() {
@@ -98,16 +122,23 @@ public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, St
             return Optional.empty();
         }
         String key = wal.key(extent.endSlot());
-        return Optional.of(new BlockedWal(
-                key,
-                "the takeover of the " + wal + " waits at this slot"
-                        + copies.problems().stream()
-                                .map(problem -> "; " + problem)
-                                .collect(Collectors.joining()),
-                extent.isRecorded()
-                        ? "Start any unavailable nodes, and retry. The WAL" + WalEnding.IS_SEALED
-                        : copies.proof().remedy(key),
-                List.of()));
+        String damage = "the takeover of the " + wal + " waits at this slot"
+                + copies.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining());
+        if (extent.isRecorded()) {
+            return Optional.of(new BlockedWal(
+                    key, damage, "Start any unavailable nodes, and retry. The WAL" + WalEnding.IS_SEALED, List.of()));
+        }
+        EndProof proof = copies.proof();
+        boolean isAccepted = store.await(WalNotes.readAcceptedLoss(store.writable(), wal.brokerId(), wal.epoch()))
+                .filter(loss -> state.startSlot() <= loss.maxStartSlot())
+                .isPresent();
+        Replicas replicas = new Replicas(
+                isAccepted,
+                proof.hasTwoIntactDisks() && !extent.hasGap()
+                        ? "nothing, because two replicas are intact, unless one was restored from a snapshot"
+                        : "any records from this slot on that were only on lost disks: up to 10 seconds of writes, or more if uploads were failing",
+                proof.awaited().isEmpty() ? "" : proof.howToStopWaiting());
+        return Optional.of(new BlockedWal(key, damage, proof.remedy(), List.of(), replicas));
     }
 
     private static String endWal(String key) {
@@ -139,9 +170,14 @@ public record WalRepair(NodeStorage node, OpenStore store, Supplier<Map<Long, St
 
     /** Discards the slot and all later ones. Returns false if the WAL needs another remedy, or if the slot has reappeared. */
     public boolean end(BlockedWal wal) {
+        return wal.replicas == null && acceptLoss(wal);
+    }
+
+    /** Like {@link #end}, but also lets the brokers end a replicated WAL. */
+    public boolean acceptLoss(BlockedWal wal) {
         WalEnding.Options options = new WalEnding.Options(
                 true, false, WalStoreOptions.RECORDED, Optional.of(node), () -> Threads.pause(WalEnding.WATCH));
-        return wal.remedy.isEmpty()
+        return wal.needsConsent()
                 && WalEnding.run(store, ObjectKeys.slot(wal.slot).orElseThrow(), options)
                         .isEnded();
     }

@@ -5,6 +5,7 @@ import static io.freshet.wal.replica.EndProof.Response.CURRENT;
 import static io.freshet.wal.replica.EndProof.Response.LOST;
 import static io.freshet.wal.replica.EndProof.Response.RESTARTED;
 import static io.freshet.wal.replica.EndProof.Response.UNAVAILABLE;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.stream.WalPlacement;
@@ -118,7 +119,7 @@ class ReplicaCopiesTest {
         assertThat(blocked()).extracting(BlockedWal::slot).containsExactly(wal.key(0));
 
         respond(without(1, UNAVAILABLE), holding(2, 0, 2), without(3, RESTARTED));
-        assertThat(blocked().get(0).remedy()).contains("two intact disks", "end-wal " + wal.key(2));
+        assertThat(blocked().get(0).remedy()).contains("two intact disks", "end-wal --http");
 
         place(0, 2);
         assertThat(blocked()).isEmpty();
@@ -132,5 +133,17 @@ class ReplicaCopiesTest {
         BlockedWal blocked = blocked().get(0);
         assertThat(blocked.remedy()).contains("Start node 2, which may hold the only copies", "--id 2");
         assertThat(new WalRepair(wal, wal.main, Map::of).end(blocked)).isFalse();
+    }
+
+    @Test
+    void anAcceptedLossIsListedWithTheNodesThatBrokersStillAwait() {
+        respond(without(1, LOST), without(2, UNAVAILABLE), without(3, CURRENT));
+        assertThat(new WalRepair(wal, wal.main, Map::of).acceptLoss(blocked().get(0)))
+                .isTrue();
+        assertThat(blocked().get(0).needsConsent()).isFalse();
+        assertThat(requireNonNull(blocked().get(0).replicas()).awaited()).contains("Start node 2");
+
+        respond(without(1, LOST), without(2, LOST), without(3, CURRENT));
+        assertThat(requireNonNull(blocked().get(0).replicas()).awaited()).isEmpty();
     }
 }

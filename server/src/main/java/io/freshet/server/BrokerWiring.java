@@ -212,6 +212,8 @@ final class BrokerWiring {
             audit.suspect(objectId);
             quorum.staging.store().suspect(objectId);
         });
+        runtime.health().add(wal::problemsOfStart);
+        StorageQueries inspection = serveInspection(quorum, wal, http);
         StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
         opened.add("reports of late uploads", CoordinatorHistory.watch(config, runtime, streams, notes::late)::cancel);
 
@@ -225,7 +227,8 @@ final class BrokerWiring {
                 security.tokens);
         FeatureContext context = openPartitions(quorum, manifests, registration, streams, kafka, http);
         http.gate().connect(context.cluster().peers(), context.endpoints().peerRequests());
-        serveInspection(context, quorum.node, wal, bootstrap);
+        inspection.addTopicsTo(http.routes(), context.topics().partitions()::log);
+        new BalanceQueries(quorum.node, bootstrap).addTo(http.routes());
         new RepairRoutes(context, audit).register();
         new TopicRestoreRoutes(context).register();
         UndoService.start(context, opened);
@@ -481,22 +484,22 @@ final class BrokerWiring {
                 shared);
     }
 
-    private void serveInspection(FeatureContext context, QuorumNode node, WalWiring wal, String bootstrap) {
+    private StorageQueries serveInspection(Quorum quorum, WalWiring wal, HttpWiring http) {
+        QuorumNode node = quorum.node;
         ExecutorService thread = Threads.pool("freshet-storage-pages", 1, MAX_QUEUED_STORAGE_REQUESTS);
         opened.add("storage inspection", () -> Threads.stop(thread, Duration.ofSeconds(5)));
-        new StorageQueries(
-                        new StorageQueries.Parts(
-                                node,
-                                new QuorumReads(node),
-                                context.topics().partitions()::log,
-                                wal::acknowledgedEndSlot,
-                                new ReplicaCheck(
-                                        context.storage().walStores().replicas(),
-                                        new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)))::run),
-                        () -> storageOverview(node),
-                        thread)
-                .addTo(context.endpoints().http());
-        new BalanceQueries(node, bootstrap).addTo(context.endpoints().http());
+        StorageQueries queries = new StorageQueries(
+                new StorageQueries.Parts(
+                        node,
+                        new QuorumReads(node),
+                        wal::acknowledgedEndSlot,
+                        new ReplicaCheck(
+                                quorum.walStores.replicas(),
+                                new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)))::run),
+                () -> storageOverview(node),
+                thread);
+        queries.addTo(http.routes());
+        return queries;
     }
 
     private StorageResponses.Overview storageOverview(QuorumNode node) {

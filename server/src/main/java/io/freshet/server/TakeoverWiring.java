@@ -4,12 +4,14 @@ package io.freshet.server;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.health.HealthChecks;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.server.health.BlockedWals;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.quorum.QuorumWalRegistry;
 import io.freshet.server.quorum.QuorumWals;
@@ -42,10 +44,12 @@ final class TakeoverWiring {
     private final WalRegistry registry;
     private final SlotFormat format;
     private final S3WalServices services;
+    private final HealthChecks health;
 
     TakeoverWiring(
             ServerConfig config, NodeRuntime runtime, WalStores stores, MetadataNode metadata, OpenedParts opened) {
         this.config = config;
+        this.health = runtime.health();
         this.store = stores.main();
         this.stores = stores;
         this.metadata = metadata;
@@ -71,6 +75,7 @@ final class TakeoverWiring {
         WalSealer sealer = opened.add(
                 "WAL sealer",
                 new WalSealer(WalSealer.Config.of(config.nodeId()), wals, wals, stores, registry, format, services));
+        health.add(() -> BlockedWals.ofOthers(sealer.blocked()));
         metadata.addListener((delta, image) -> {
             if (delta.clusterDelta() != null) {
                 sealer.check();

@@ -14,6 +14,7 @@ import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.server.health.BlockedWals;
 import io.freshet.server.health.StorageHealth;
 import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.wal.BlockWalStart;
@@ -24,6 +25,7 @@ import io.freshet.wal.WriteAheadLog;
 import io.freshet.wal.block.BlockDevice;
 import io.freshet.wal.block.BlockWal;
 import io.freshet.wal.block.BlockWalConfig;
+import io.freshet.wal.replica.EndProof;
 import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStores;
 import io.freshet.wal.slot.S3WalConfig;
@@ -65,6 +67,7 @@ public final class WalWiring {
     private final Consumer<String> onWait;
     private final Map<String, S3Wal> slotWals = new ConcurrentHashMap<>();
     private volatile @Nullable BlockWal blockWal;
+    private volatile boolean isBlocked;
 
     /** @param onWait receives the reason why a WAL cannot be opened yet */
     WalWiring(ServerConfig config, NodeRuntime runtime, WalDevices devices, Consumer<String> onWait) {
@@ -73,6 +76,17 @@ public final class WalWiring {
         this.runtime = runtime;
         this.devices = devices;
         this.onWait = onWait;
+    }
+
+    /** Unlike {@link #problems}, this may run while the WALs are being opened. */
+    List<Problem> problemsOfStart() {
+        return isBlocked ? List.of(BlockedWals.ofStart(config.nodeId())) : List.of();
+    }
+
+    private void onBlocked(String reason) {
+        isBlocked = true;
+        int end = reason.indexOf(EndProof.WITHOUT_HTTP);
+        onWait.accept(end < 0 ? reason : reason.substring(0, end));
     }
 
     /** The block lane; null before it is opened, and if there is none. */
@@ -283,8 +297,9 @@ public final class WalWiring {
         S3Wal opened = Waiting.indefinitely(
                 "the opening of the " + settings.describe(lane),
                 isOnDemand
-                        ? S3Wal.openOnDemand(walConfig, parts.stores, parts.registry, format, services, onWait)
-                        : S3Wal.open(walConfig, parts.stores, uris, parts.registry, format, services, onWait));
+                        ? S3Wal.openOnDemand(walConfig, parts.stores, parts.registry, format, services, this::onBlocked)
+                        : S3Wal.open(walConfig, parts.stores, uris, parts.registry, format, services, this::onBlocked));
+        isBlocked = false;
         slotWals.put(lane, opened);
         if (opened.isExpress()) {
             Gauge.builder("freshet.wal.replicas.saturated", opened, S3Wal::saturatedStores)

@@ -165,7 +165,7 @@ class ClusterHealthIT {
                 await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(get(cluster.server(1), "/api/status"))
                                 .contains("Broker 3 " + cause)
-                                .doesNotContain("Restart the broker"));
+                                .doesNotContain("Start the broker"));
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .untilAsserted(
@@ -223,6 +223,9 @@ class ClusterHealthIT {
                         .until(() -> get(leader, "/metrics").contains("freshet_membership_isolated 0"));
                 assertThat(cluster.leader("orders", 0)).isEqualTo(3);
                 assertThat(waiting).isNotDone();
+                assertThat(get(leader, "/api/status"))
+                        .contains("Do not stop a broker")
+                        .doesNotContainIgnoringCase("restart");
                 assertThat(get(leader, "/livez")).isEqualTo("ok\n");
 
                 long beganNs = System.nanoTime();
@@ -233,6 +236,33 @@ class ClusterHealthIT {
                 assertThat(waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).offset())
                         .isEqualTo(1);
             }
+        }
+    }
+
+    @Test
+    @LongRun
+    void duringAnOutageOfTheStoreTheReplicatedWalNeedsOnlyItsDisks() throws Exception {
+        try (Store s3 = Store.start(directory.resolve("s3"), BUCKET);
+                Store proxy = s3.newEndpoint();
+                EmbeddedCluster cluster = new EmbeddedCluster(
+                        directory.resolve("cluster"),
+                        3,
+                        settings(Map.of("wal.lanes", "express,s3", "wal.lane", "express")),
+                        Map.of(),
+                        LocalZones.NONE,
+                        node -> Map.of("storage.uri", useThrough(s3, proxy)))) {
+            FaultErrors.LOST_STORE.allow();
+            proxy.inject(Fault.HANGS);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(get(cluster.server(1), "/api/status"))
+                            .contains("gets no response from the object store", "Keep all disks")
+                            .doesNotContain("Do not stop a broker"));
+
+            proxy.heal();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(get(cluster.server(1), "/api/status")).doesNotContain("Keep all disks"));
         }
     }
 

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -107,7 +106,7 @@ class LostReplicasST {
         String advice = awaitAdvice(pair);
         unregister(pair.get(0), "--bootstrap-server", cluster.bootstrap(1));
         unregister(pair.get(1), "--bootstrap-controller", controllerListener(1));
-        endWals(advice);
+        assertThat(endWals(advice)).isZero();
 
         write();
         await().atMost(TIMEOUT)
@@ -122,7 +121,9 @@ class LostReplicasST {
         pair.forEach(cluster::kill);
         wipe(pair.get(0));
 
-        endWals(awaitAdvice(pair));
+        assertThat(endWals(awaitAdvice(pair)))
+                .as("the exit code while a node is awaited")
+                .isOne();
         await().atMost(TIMEOUT).until(() -> runningLogs().contains("restore.md#lost-replicas)\n"));
         cluster.start(pair.get(1));
 
@@ -242,15 +243,14 @@ class LostReplicasST {
                         .requireSuccess());
     }
 
-    private void endWals(String advice) throws Exception {
-        List<String> keys = Pattern.compile("end-wal (\\S+) --accept-loss --bucket URI")
-                .matcher(advice)
-                .results()
-                .map(command -> command.group(1))
-                .toList();
-        for (String key : keys) {
-            storage("end-wal", key, "--accept-loss", "--bucket", bucket()).requireSuccess();
-        }
+    /** Returns the exit code. */
+    private int endWals(String advice) throws Exception {
+        assertThat(advice).contains("end-wal --http " + cluster.http(1));
+        await().atMost(TIMEOUT)
+                .until(() -> get(1, "/api/status").findValuesAsText("check").contains("wal_blocked"));
+        Command accepted = storage("end-wal", "--http", cluster.http(1), "--accept-loss");
+        assertThat(accepted.output()).contains("Accepted loss");
+        return accepted.code();
     }
 
     /** Appends a record to each partition, and returns their end offsets. */

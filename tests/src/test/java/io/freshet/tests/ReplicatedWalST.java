@@ -139,6 +139,47 @@ class ReplicatedWalST {
         }
     }
 
+    @Test
+    @LongRun
+    void oneCommandResolvesAllBlockedWalsWhileNoBrokerIsReady() throws Exception {
+        try (Cluster cluster = start(Map.of())) {
+            awaitStores(cluster, 3, cluster.ids());
+            FaultErrors.LOST_STORE.allow();
+            cluster.ids().forEach(cluster::kill);
+            for (int id : List.of(2, 3)) {
+                Utils.delete(
+                        cluster.dataDirectory(id).resolve("wal/replica-" + id).toFile());
+            }
+            cluster.start(1);
+            cluster.start(2);
+            String http = cluster.http(1);
+            String advice = "bin/freshet storage end-wal --http " + http;
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(Command.run(120, Map.of(), "freshet", "status", "--http", http)
+                                    .output())
+                            .contains("Broker 1 waits for the takeover of its earlier WAL", advice)
+                            .doesNotContain("--accept-loss"));
+            assertThat(storage("repair", "--http", http).errors()).contains(advice);
+            Command listed = await().atMost(TIMEOUT)
+                    .until(
+                            () -> storage("end-wal", "--http", http),
+                            list -> list.output().contains("Blocked WALs: 3"));
+            assertThat(listed.code()).isOne();
+            assertThat(listed.output()).contains("wal/1/", "wal/2/", "wal/3/", "Would be lost", "Nothing was written");
+
+            Command accepted = storage("end-wal", "--http", http, "--accept-loss");
+            assertThat(accepted.code())
+                    .as("the exit code while node 3 may hold records")
+                    .isOne();
+            assertThat(accepted.output()).contains("Accepted loss", "Start node 3");
+            cluster.start(3);
+
+            cluster.awaitReady();
+            assertThat(storage("end-wal", "--http", http).requireSuccess()).contains("No WAL is blocked");
+        }
+    }
+
     private Cluster start(Map<String, String> walSettings) throws Exception {
         return Cluster.of(directory.resolve("cluster"), 3)
                 .settings(Map.of(

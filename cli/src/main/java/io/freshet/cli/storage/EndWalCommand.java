@@ -9,6 +9,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.WalEnding;
+import io.freshet.recovery.WalStoreOptions;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code freshet storage end-wal SLOT}: discards the records of a slot (a WAL object) that the bucket has lost, and all later records. It
+ * {@code freshet storage end-wal [SLOT]}: discards the records of a slot (a WAL object) that the bucket has lost, and all later records. It
  * writes a fence or an end marker that any broker finds when it takes over the WAL, so no broker needs to be notified or restarted.
  */
 @Command(
         name = "end-wal",
         description = {
             "Ends the replicated, S3 or express WAL of a failed broker at a slot (a WAL object) that is lost or damaged, or whose stores cannot be restored.",
-            "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written."
+            "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written.",
+            "Without SLOT, it applies to all blocked WALs, also while no broker is ready. That needs --http, and exits with code 1 while a WAL needs an operator."
         },
         mixinStandardHelpOptions = true)
 final class EndWalCommand implements Callable<Integer> {
@@ -37,8 +39,10 @@ final class EndWalCommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
+            arity = "0..1",
             paramLabel = "SLOT",
             description = "The key of the missing slot (wal/…), as shown in the broker log.")
+    @Nullable
     String slot;
 
     @Option(
@@ -51,7 +55,7 @@ final class EndWalCommand implements Callable<Integer> {
             names = "--http",
             paramLabel = "HOST:PORT",
             description =
-                    "The HTTP listener of a running node, which confirms that the WAL's owner has failed and that the WAL is not sealed.")
+                    "The HTTP listener of a running or starting broker, which confirms that the WAL's owner has failed and that the WAL is not sealed.")
     @Nullable
     String http;
 
@@ -72,6 +76,24 @@ final class EndWalCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        return slot == null ? endAll() : end(slot);
+    }
+
+    private int endAll() {
+        if (http == null || assumeStopped || !walStores.options().equals(WalStoreOptions.RECORDED)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    http == null
+                            ? "Specify --http HOST:PORT of a running or starting broker to list all blocked WALs, or the key of a slot"
+                            : "--assume-stopped, --wal-store and --take-over-wal-stores apply to one WAL; specify the key of its slot");
+        }
+        BlockedWalListing.Report report =
+                new BlockedWalListing(new NodeClient(http, authentication), storeOption, print).run(acceptLoss);
+        print.json(report);
+        return report.resolved() ? 0 : 1;
+    }
+
+    private int end(String slot) {
         ObjectKeys.Slot key = ObjectKeys.slot(slot)
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
@@ -98,6 +120,16 @@ final class EndWalCommand implements Callable<Integer> {
                     report.slotsKept(), report.isEnded() ? "are now kept" : "would be kept");
         }
         report.losses().forEach(loss -> print.text("%s: %s", report.isEnded() ? "Lost" : "Would be lost", loss));
+        if (report.isReplicated()) {
+            print.text(
+                    report.isEnded()
+                            ? "%s: the loss is accepted. Brokers end the WAL when two intact replicas have responded, or when the node of each replica has responded"
+                                    + " or was removed from the cluster. To see what they wait for, run bin/freshet storage end-wal --http %s"
+                            : "%s: nothing was written. Retry with --accept-loss, or list all blocked WALs with bin/freshet storage end-wal --http %s",
+                    report.slot(),
+                    http == null ? "HOST:PORT" : http);
+            return;
+        }
         if (!report.isEnded()) {
             print.text(
                     "%s is missing or damaged, and %d later slots exist. Nothing was written: restore the object, or retry"

@@ -4,6 +4,7 @@ package io.freshet.cli.storage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.peers.PeerRequest;
 import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.http.NodeEndpoint;
 import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -38,15 +39,26 @@ final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POST_TIMEOUT = Duration.ofMinutes(15);
 
+    private final String address;
     private final NodeHttp http;
 
     /** {@code address} is host:port or a URL. */
     NodeClient(String address, HttpAuthenticationOptions authentication) {
+        this.address = address;
         this.http = new NodeHttp(address, authentication, Duration.ofSeconds(10));
     }
 
     StorageResponses.Overview overview() {
         return get("", StorageResponses.Overview.class);
+    }
+
+    /** A broker that is still recovering its WALs serves only the overview and the metadata of storage. */
+    synchronized boolean hasStarted() {
+        try {
+            return http.get("/api/storage/damaged", TIMEOUT).status() != 503;
+        } catch (IOException | IllegalArgumentException e) {
+            throw http.noResponse("node", e);
+        }
     }
 
     /** The topics that the user can describe, including internal ones. */
@@ -232,7 +244,10 @@ final class NodeClient implements RepairedCluster, TopicRestore.Cluster {
                     ? http.get(path, TIMEOUT)
                     : http.send("POST", path, "application/json", PeerRequest.encode(body), POST_TIMEOUT);
             if (response.status() != 200) {
-                throw http.unexpectedStatus(kindOf(response.status()), path, response);
+                FreshetException failure = http.unexpectedStatus(kindOf(response.status()), path, response);
+                throw response.status() == 503 && body == null
+                        ? NodeEndpoint.whyNotReady(http, address).orElse(failure)
+                        : failure;
             }
             return response.as(type);
         } catch (IOException | IllegalArgumentException e) {

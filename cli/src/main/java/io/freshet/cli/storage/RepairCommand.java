@@ -76,6 +76,14 @@ final class RepairCommand implements Callable<Integer> {
     private Repair.Report repair() {
         NodeClient node = nodeOption.client();
         StorageResponses.Overview overview = node.overview();
+        if (!node.hasStarted()) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "The broker at " + nodeOption.http
+                            + " is still starting, so it cannot check objects. Specify a ready broker."
+                            + " If there is none, list and resolve the WALs that block their start with:"
+                            + " bin/freshet storage end-wal --http " + nodeOption.http);
+        }
         try (OpenStore store = OpenStore.open(storeOption.uriOr(overview.storageUri()));
                 OpenStore backup = from == null ? null : OpenStore.open(from);
                 ScratchDirectory scratch = ScratchDirectory.create()) {
@@ -154,7 +162,7 @@ final class RepairCommand implements Callable<Integer> {
         print.text("%s: %s", wal.slot(), wal.damage());
         wal.lost().forEach(lost -> print.text("%s %s", acceptLoss ? "Lost" : "Unreadable", lost));
         if (!wal.remedy().isEmpty()) {
-            print.text("%s", wal.remedy());
+            print.text("%s", wal.remedy().replace("--http HOST:PORT", "--http " + nodeOption.http));
             return;
         }
         print.text(

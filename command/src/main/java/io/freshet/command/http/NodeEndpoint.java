@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The response of a JSON endpoint that every broker serves. */
-public record NodeEndpoint(String path, String json) {
+public record NodeEndpoint(String address, String path, String json) {
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Returns the first successful response, or fails with the error of the last address. */
@@ -21,7 +21,7 @@ public record NodeEndpoint(String path, String json) {
             try {
                 NodeHttp.Response response = http.get(path, TIMEOUT);
                 if (response.status() == 200) {
-                    return new NodeEndpoint(path, response.body());
+                    return new NodeEndpoint(address, path, response.body());
                 }
                 failure = http.unexpectedStatus(
                         response.status() < 500 ? ErrorKind.DENIED : ErrorKind.UNAVAILABLE, path, response);
@@ -35,7 +35,7 @@ public record NodeEndpoint(String path, String json) {
         throw failure;
     }
 
-    private static Optional<FreshetException> whyNotReady(NodeHttp http, String address) throws IOException {
+    public static Optional<FreshetException> whyNotReady(NodeHttp http, String address) throws IOException {
         return Optional.of(http.get("/readyz", TIMEOUT))
                 .filter(ready -> ready.status() == 503)
                 .map(ready -> new FreshetException(

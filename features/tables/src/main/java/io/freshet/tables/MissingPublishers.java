@@ -51,7 +51,7 @@ final class MissingPublishers implements ImageListener {
         }
         return state.with(TableProblem.stalled(
                 "No broker publishes the table: partition 0 of the topic has no leader, and no broker in"
-                        + " table.brokers is running. Restart the brokers that are down",
+                        + " table.brokers is running. Start the brokers that are down",
                 since));
     }
 }

@@ -86,6 +86,16 @@ public final class Repair {
         this.options = options;
     }
 
+    /** @throws FreshetException INVALID if the store belongs to another cluster, or to none */
+    public static void requireStoreOf(String clusterId, OpenStore store) {
+        if (!OwnerObject.read(store.writable()).clusterId().equals(Optional.of(clusterId))) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    store.describe() + " is not the object store of cluster " + clusterId
+                            + "; check that it is mounted here, or specify it with --bucket");
+        }
+    }
+
     /** @param beforeLoss receives the offsets before any is removed, so that an interrupted repair has reported them */
     public Report run(String clusterId, Consumer<List<LostRecords>> beforeLoss) {
         List<DamagedObject> all = new ArrayList<>();
@@ -93,12 +103,7 @@ public final class Repair {
         audit.rewritten()
                 .forEach((key, damage) ->
                         all.add(new DamagedObject(key, damage + "; written again from the metadata", false)));
-        if (!OwnerObject.read(store.writable()).clusterId().equals(Optional.of(clusterId))) {
-            throw new FreshetException(
-                    ErrorKind.INVALID,
-                    store.describe() + " is not the object store of cluster " + clusterId
-                            + "; check that it is mounted here, or specify it with --bucket");
-        }
+        requireStoreOf(clusterId, store);
         requireCurrent(clusterId, audit.newestMirrorKey());
         List<DamagedObject> checkpoints = options.deep ? CheckpointRepair.run(store, options) : List.of();
         List<String> tables = TableRepair.run(audit.catalog(), store, options, all::add);

@@ -18,7 +18,7 @@ public record FencingHealth(
         WalSettings settings, Supplier<Optional<String>> main, Function<String, FencingStore> walStores) {
     public List<Problem> problems() {
         String advice =
-                "Use a store that supports conditional writes, and check any proxy in front of it. See docs/operations/object-store.md";
+                "Make the store, and any proxy in front of it, support conditional writes again. Do not stop a broker until then. See docs/operations/object-store.md#the-fencing-check";
         List<String> stopping = stopping();
         return Stream.concat(main.get().stream(), failures(settings.uris().all()).stream())
                 .distinct()

@@ -24,7 +24,7 @@ public final class StagingHealth {
                             CHECK,
                             "",
                             "No node has an intact copy of " + backlog.lostObjects() + " staged objects",
-                            "Restart the nodes with their disks. If the disks are lost, bin/freshet storage repair lists the affected records")
+                            "Start the nodes that are down, with their disks. If the disks are lost, bin/freshet storage repair lists the affected records")
                     .withCause("lost"));
         }
         if (backlog.objects() > backlog.lostObjects() && backlog.ageMs() >= BRIEF_MS) {

@@ -58,7 +58,6 @@ public final class StorageQueries {
     public record Parts(
             MetadataNode metadata,
             StateSource state,
-            Function<TopicPartition, Optional<Partition>> partitions,
             ToLongFunction<WalState> acknowledgedEndSlot,
             Function<WalState, StorageResponses.Copies> copies) {}
 
@@ -69,6 +68,7 @@ public final class StorageQueries {
         this.executor = executor;
     }
 
+    /** Adds the routes that need only the metadata, so that they also serve while the WALs are recovered. */
     public void addTo(HttpRoutes routes) {
         routes.get("/api/storage", DESCRIBE_CLUSTER, json(call -> overview.get()));
         routes.get("/api/storage/streams", DESCRIBE_CLUSTER, json(call -> streams(parts, call)));
@@ -77,10 +77,13 @@ public final class StorageQueries {
         routes.get("/api/storage/known", DESCRIBE_CLUSTER, query(query -> known(parts.state, query)));
         routes.get("/api/storage/wals", DESCRIBE_CLUSTER, query(query -> wals(parts, query)));
         routes.get("/api/storage/wals/copies", DESCRIBE_CLUSTER, query(query -> copies(parts, query)));
+    }
+
+    public void addTopicsTo(HttpRoutes routes, Function<TopicPartition, Optional<Partition>> open) {
         routes.get(
                 "/api/storage/topics/{topic}",
                 DESCRIBE_STORED_TOPIC,
-                json(call -> topic(parts, call.variable("topic"))));
+                json(call -> topic(parts, open, call.variable("topic"))));
     }
 
     private HttpRoutes.Handler query(Function<Query, Object> result) {
@@ -188,7 +191,8 @@ public final class StorageQueries {
         return owner != null && owner.epoch() == wal.registration() && !owner.fenced();
     }
 
-    private static StorageResponses.Topic topic(Parts now, String name) {
+    private static StorageResponses.Topic topic(
+            Parts now, Function<TopicPartition, Optional<Partition>> open, String name) {
         TopicImage topic = now.metadata.image().topics().getTopic(name);
         if (topic == null) {
             throw new FreshetException(ErrorKind.MISSING, "Topic " + name + " does not exist");
@@ -196,17 +200,21 @@ public final class StorageQueries {
         List<StorageResponses.Partition> partitions = new ArrayList<>();
         topic.partitions().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .forEach(entry -> partitions.add(partition(now, topic, entry.getKey(), entry.getValue())));
+                .forEach(entry -> partitions.add(partition(now, open, topic, entry.getKey(), entry.getValue())));
         return new StorageResponses.Topic(name, topic.id().toString(), partitions);
     }
 
     private static StorageResponses.Partition partition(
-            Parts now, TopicImage topic, int number, PartitionRegistration registration) {
+            Parts now,
+            Function<TopicPartition, Optional<Partition>> open,
+            TopicImage topic,
+            int number,
+            PartitionRegistration registration) {
         Manifests manifests = now.metadata.manifests();
         OptionalLong streamId = manifests.streamId(topic.id(), number);
         Optional<StreamState> state = streamId.isPresent() ? manifests.stream(streamId.getAsLong()) : Optional.empty();
         Optional<StreamLog> log =
-                now.partitions.apply(new TopicPartition(topic.name(), number)).map(Partition::stream);
+                open.apply(new TopicPartition(topic.name(), number)).map(Partition::stream);
         return new StorageResponses.Partition(
                 number,
                 streamId.orElse(-1),

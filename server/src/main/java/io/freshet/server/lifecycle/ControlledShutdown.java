@@ -26,7 +26,7 @@ public final class ControlledShutdown {
     private static final String REPLICATED_ADVICE =
             "The other brokers take them over after it has stopped, if the metadata quorum and the replicas of its WAL are available. Do not stop other nodes meanwhile";
     private static final String ADVICE =
-            "If the object store or the metadata quorum is down, the partitions will be offline, and this broker cannot restart, until it is available again. Do not stop other brokers meanwhile";
+            "A handover needs the metadata quorum, and can need the object store. If one of them is down, the partitions can be offline until it returns. Run bin/freshet status before you stop another broker";
 
     /** A lease expires during a controller election, which a node drain causes together with this shutdown. */
     public static final Duration ELECTION_GRACE = Duration.ofSeconds(5);

@@ -17,6 +17,12 @@ import java.util.stream.Stream;
  * @param responses of the marked replicas, by node ID
  */
 public record EndProof(Map<Integer, Response> responses) {
+    /** The command that lists all blocked WALs. */
+    public static final String END_WALS = "bin/freshet storage end-wal --http HOST:PORT";
+
+    /** Begins the part of {@link #remedy(String)} that is of no use to whoever reads it over HTTP. */
+    public static final String WITHOUT_HTTP = ". If no broker has an HTTP listener";
+
     /** A {@link Replica.Standing}, or why there is none. The names are values in {@code /api/storage/wals/copies}. */
     public enum Response {
         CURRENT,
@@ -47,27 +53,30 @@ public record EndProof(Map<Integer, Response> responses) {
     }
 
     /** The unavailable nodes that may hold the only copy of a slot. A takeover waits for them even if a loss is accepted. */
-    List<Integer> awaited() {
+    public List<Integer> awaited() {
         return hasTwoIntactDisks() ? List.of() : nodes(Response.UNAVAILABLE);
     }
 
     /** What an operator can do if the WAL cannot end at the slot with this key. */
     public String remedy(String slotKey) {
-        String endWal = "bin/freshet storage end-wal " + slotKey + " --accept-loss --bucket URI";
+        return remedy() + WITHOUT_HTTP + ", accept the loss for this WAL with: bin/freshet storage end-wal " + slotKey
+                + " --accept-loss --bucket URI";
+    }
+
+    public String remedy() {
         List<Integer> unavailable = nodes(Response.UNAVAILABLE);
+        String endWals = "run " + END_WALS + ", which lists all blocked WALs and how to resolve them";
         if (!awaited().isEmpty()) {
-            return howToStopWaiting() + ". Then discard the records that were only on those disks with: " + endWal;
+            return howToStopWaiting() + ". If disks are lost, also " + endWals;
         }
         if (!unavailable.isEmpty()) {
             return "Start " + describe(unavailable)
-                    + ", even on an empty disk. If that is not possible, keep the records on the two intact disks with: "
-                    + endWal;
+                    + ", even on an empty disk. To keep the records on the two intact disks without that, " + endWals;
         }
-        return "If the disks cannot be brought back, keep the records that the others hold, and discard the rest, with: "
-                + endWal;
+        return "If the disks cannot be brought back, " + endWals;
     }
 
-    String howToStopWaiting() {
+    public String howToStopWaiting() {
         return "Start " + describe(awaited()) + ", which may hold the only copies of acknowledged records."
                 + " If a disk is permanently lost, start its node on an empty one, or remove the node: "
                 + awaited().stream()
@@ -81,7 +90,7 @@ public record EndProof(Map<Integer, Response> responses) {
                 + nodes.stream().map(String::valueOf).collect(Collectors.joining(" and "));
     }
 
-    private boolean hasTwoIntactDisks() {
+    public boolean hasTwoIntactDisks() {
         return count(Response.CURRENT, Response.RESTARTED) >= WalPlacement.EXPRESS_QUORUM;
     }
 

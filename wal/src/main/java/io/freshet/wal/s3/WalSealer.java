@@ -16,6 +16,7 @@ import io.freshet.wal.slot.WalRegistry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class WalSealer implements AutoCloseable {
     private final Set<WalKey> seenAlive = new HashSet<>();
     private final Map<WalKey, Dead> dead = new HashMap<>();
     private volatile int unsealed;
+    private volatile List<WalState> blocked = List.of();
     private volatile boolean isClosed;
 
     /**
@@ -128,6 +130,7 @@ public final class WalSealer implements AutoCloseable {
         long nowNs = services.clock().nanoTime();
         List<Integer> alive = owners.alive();
         Set<WalKey> open = new HashSet<>();
+        List<WalState> failing = new ArrayList<>();
         for (WalState wal : catalog.wals()) {
             if (wal.isSealed()) {
                 continue;
@@ -138,17 +141,27 @@ public final class WalSealer implements AutoCloseable {
                 seenAlive.add(key);
             } else if (status != Status.STARTING) {
                 open.add(key);
-                consider(wal, key, status, alive, nowNs);
+                Dead known = dead.computeIfAbsent(key, unseen -> new Dead(nowNs));
+                consider(wal, known, status, alive, nowNs);
+                if (known.failures > 0) {
+                    failing.add(wal);
+                }
             }
         }
         dead.entrySet().removeIf(entry -> !open.contains(entry.getKey()) && !entry.getValue().isBusy);
         seenAlive.removeIf(
                 key -> !open.contains(key) && owners.status(key.brokerId(), key.registration()) != Status.ALIVE);
         unsealed = open.size();
+        blocked = failing;
     }
 
-    private void consider(WalState wal, WalKey key, Status status, List<Integer> alive, long nowNs) {
-        Dead known = dead.computeIfAbsent(key, unseen -> new Dead(nowNs));
+    /** The WALs that this broker has failed to seal so far. Any thread. */
+    public List<WalState> blocked() {
+        return blocked;
+    }
+
+    private void consider(WalState wal, Dead known, Status status, List<Integer> alive, long nowNs) {
+        WalKey key = WalKey.of(wal);
         int turn = turn(key, alive);
         if (known.isBusy || turn < 0 || nowNs - known.notBeforeNs < 0) {
             return;

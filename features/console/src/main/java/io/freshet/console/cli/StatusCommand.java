@@ -40,13 +40,13 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonNode status;
+        NodeEndpoint response;
         try {
-            status = NodeEndpoint.get("/api/status", broker.addresses(), authentication)
-                    .as(JsonNode.class);
+            response = NodeEndpoint.get("/api/status", broker.addresses(), authentication);
         } catch (FreshetException e) {
             return ofNodes(e);
         }
+        JsonNode status = response.as(JsonNode.class);
         if (!status.path("isHealthy").isBoolean()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
@@ -57,7 +57,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (isHealthy) {
             print.text("The cluster is healthy.");
         }
-        printProblems(status);
+        printProblems(status, response.address());
         for (JsonNode group : status.path("lateGroups")) {
             String name = printable(group.path("group"));
             if (group.path("offsetsOutsideLog").asLong() > 0) {
@@ -88,6 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
                         .as(JsonNode.class);
                 nodes.add(node.path("nodeId").asText());
                 node.path("problems").forEach(problems::add);
+                printProblems(node, address);
             } catch (FreshetException e) {
                 withoutStatus.addSuppressed(e);
             }
@@ -95,7 +96,6 @@ public final class StatusCommand implements Callable<Integer> {
         if (nodes.isEmpty()) {
             throw withoutStatus;
         }
-        printProblems(status);
         print.text(
                 "NOTE: Only node %s was checked%s. For the status of the cluster, specify a ready broker with --http.",
                 String.join(" and node ", nodes), problems.isEmpty() ? ", which has no problems" : "");
@@ -103,14 +103,19 @@ public final class StatusCommand implements Callable<Integer> {
         return 1;
     }
 
-    private void printProblems(JsonNode status) {
+    private void printProblems(JsonNode status, String address) {
         for (JsonNode problem : status.path("problems")) {
             print.text(
                     "%s: %s.",
                     problem.path("level").asText().equals("bad") ? "ERROR" : "WARNING",
-                    printable(problem.path("what")));
-            print.text("  %s.", printable(problem.path("advice")));
+                    printable(problem.path("what"), address));
+            print.text("  %s.", printable(problem.path("advice"), address));
         }
+    }
+
+    /** A node does not know the address at which an operator reaches it. */
+    private static String printable(JsonNode text, String address) {
+        return printable(text).replace("--http HOST:PORT", "--http " + address);
     }
 
     /** A reason can quote a record. */

@@ -48,7 +48,7 @@ public final class BackupCheck {
                     "backup",
                     "",
                     "The backup process does not respond",
-                    "Restart bin/freshet storage backup --follow --metrics-listener, or correct " + URL_CONFIG));
+                    "Start bin/freshet storage backup --follow --metrics-listener, or correct " + URL_CONFIG));
         }
         String advice =
                 "Check the log of the backup process. If it reports that the store lacks objects, check the bucket's lifecycle rules at once";

@@ -11,6 +11,7 @@ import io.freshet.broker.outcome.FailingPartition;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
+import io.freshet.metadata.FreshetVersion;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +32,6 @@ final class BrokerChecks {
     private static final long PROBE_TIMEOUT_MS = 5_000;
     private static final int MAX_LISTED_TOPICS = 5;
     private static final Set<String> FAILURES = Set.of("unavailable", "throttled", "indeterminate", "denied");
-    private static final String STORE_ADVICE =
-            "Check the store, this broker's access to it, and the errors in its log. Do not stop a broker while the store is down: its partitions would be offline until the store returns. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair before you restart a broker";
 
     private final FeatureContext context;
     private final HealthChecks registered;
@@ -172,33 +171,51 @@ final class BrokerChecks {
         return problems;
     }
 
-    /** An idle broker sends no requests that could fail, so this sends one. */
+    /** Any other WAL of this broker would need the store, or the broker itself, for a takeover. */
+    private boolean failsOverWithoutStore() {
+        return FreshetVersion.of(context.metadata().image()) >= FreshetVersion.TAGGED_FIELDS
+                && context.config().wal().isReplicatedByDefault()
+                && context.metadata().manifests().wals().stream()
+                        .filter(wal -> wal.brokerId() == id && !wal.isSealed())
+                        .allMatch(wal -> wal.placement().isReplicated())
+                && context.topics().partitions().open().stream()
+                        .allMatch(partition -> partition.stream().lane().equals(WalKeys.EXPRESS));
+    }
+
+    /** An idle broker sends no requests that could fail, so this sends one. A node starts without a store, but not on a faulty one. */
     private CompletableFuture<Optional<Problem>> storeProblem(Sample last) {
-        CompletableFuture<String> finding = context.storage()
+        boolean survivesOutage = failsOverWithoutStore();
+        CompletableFuture<Optional<Problem>> finding = context.storage()
                 .store()
                 .stat(StoreOwner.KEY)
                 .handle((owner, error) -> {
                     if (error != null) {
-                        return "cannot read the object store: "
-                                + Secrets.redact(String.valueOf(
-                                        FreshetException.of(error).getMessage()));
+                        FreshetException failure = FreshetException.of(error);
+                        return storeProblem(
+                                "cannot read the object store: " + Secrets.redact(String.valueOf(failure.getMessage())),
+                                survivesOutage && failure.kind().isRetriable());
                     } else if (owner.isEmpty()) {
-                        return "finds no " + StoreOwner.KEY
-                                + " in the object store, so the store may have been emptied or unmounted";
+                        return storeProblem(
+                                "finds no " + StoreOwner.KEY
+                                        + " in the object store, so the store may have been emptied or unmounted",
+                                false);
                     }
                     return last.failedShare > 0.1
-                            ? "gets errors for " + Math.round(100 * last.failedShare)
-                                    + "% of one type of object store request"
-                            : "";
+                            ? storeProblem(
+                                    "gets errors for " + Math.round(100 * last.failedShare)
+                                            + "% of one type of object store request",
+                                    false)
+                            : Optional.empty();
                 });
         Cancellable timeout = context.services()
                 .scheduler()
-                .schedule(PROBE_TIMEOUT_MS, () -> finding.complete("gets no response from the object store"));
-        return finding.thenApply(text -> {
-            timeout.cancel();
-            return text.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(Problem.bad("store", id, "Broker " + id + " " + text, STORE_ADVICE));
-        });
+                .schedule(
+                        PROBE_TIMEOUT_MS,
+                        () -> finding.complete(storeProblem("gets no response from the object store", survivesOutage)));
+        return finding.whenComplete((found, error) -> timeout.cancel());
+    }
+
+    private Optional<Problem> storeProblem(String finding, boolean mayStop) {
+        return Optional.of(StoreAdvice.problem(id, finding, mayStop));
     }
 }

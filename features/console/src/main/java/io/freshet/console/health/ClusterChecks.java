@@ -35,8 +35,12 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
     private static final long MAX_MIRROR_DELAY_MS = 10_000;
     private static final String REPLACE_VOTER = "docs/operations/restore.md#lost-node-disk";
 
-    /** The brokers that are down, unstable or cannot fail over. A drained broker may be stopped. */
-    List<Problem> brokers(Map<Integer, Integer> led) {
+    /**
+     * The brokers that are down, waiting or unstable. A drained broker may be stopped.
+     *
+     * @param running the nodes that are known to run, whether or not they serve clients
+     */
+    List<Problem> brokers(Map<Integer, Integer> led, IntPredicate running) {
         List<Problem> problems = new ArrayList<>();
         MetadataImage image = metadata.image();
         Map<Integer, BrokerRegistration> brokers = image.cluster().brokers();
@@ -61,14 +65,17 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                             other -> brokers.get(other) == null
                                     || brokers.get(other).fenced())
                     : List.of();
-            if (isDown && led.containsKey(id)) {
+            if (isDown && running.test(id)) {
+                if (led.containsKey(id) || departure.isEmpty()) {
+                    problems.add(waiting(id, led.getOrDefault(id, 0)));
+                }
+            } else if (isDown && led.containsKey(id)) {
                 problems.add(
                         Problem.bad(
                                 "partitions_offline",
                                 id,
-                                "Broker " + id + " is down, and " + led.get(id)
-                                        + (led.get(id) == 1 ? " partition is" : " partitions are") + " offline",
-                                "Restart the broker with its WAL volume. On the block WAL, only that volume has their most recent records. On other WALs, the takeover needs the object store, and can need the other nodes that are down: search the brokers' logs for 'Failed to seal'. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
+                                "Broker " + id + " is down, and " + offline(led.get(id)),
+                                "Start the broker with its WAL volume. On the block WAL, only that volume has their most recent records. Other WALs are taken over automatically, and a blocked takeover is reported as a separate problem. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
             } else if (isDown && !awaiting.isEmpty()) {
                 problems.add(
                         Problem.note(
@@ -76,13 +83,13 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                                 id,
                                 "Broker " + id + " is down, and the takeover of the brokers " + awaiting
                                         + " may wait for its WAL replica",
-                                "Restart the broker with its disk. If the disk is lost, see docs/operations/restore.md#lost-replicas"));
+                                "Start the broker with its disk. If the disk is lost, see docs/operations/restore.md#lost-replicas"));
             } else if (isDown && departure.isEmpty() && !MemberState.isDrainedByConfig(image, id)) {
                 problems.add(Problem.note(
                         "broker_down",
                         id,
                         "Broker " + id + " is down; other brokers lead its partitions",
-                        "Restart the broker. If it is running, its /readyz shows the cause, and it rejoins automatically. If it was removed on purpose, unregister it with bin/kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id "
+                        "Start the broker. If it is running, its /readyz shows the cause, and it rejoins automatically. If it was removed on purpose, unregister it with bin/kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id "
                                 + id));
             }
             long lost = events.count(EventLog.lostSession(id), clock.wallMs() - FLAPPING_PERIOD.toMillis());
@@ -105,6 +112,18 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                     "Cancel a drain with bin/freshet broker drain ID --cancel, or start a broker"));
         }
         return problems;
+    }
+
+    private static Problem waiting(int id, int led) {
+        String what = "Broker " + id + " is running but does not serve clients";
+        String advice = "Leave it running. For the cause, run bin/freshet status with the address of that broker";
+        return led > 0
+                ? Problem.bad("partitions_offline", id, what + ", and " + offline(led), advice)
+                : Problem.note("broker_down", id, what + "; other brokers lead its partitions", advice);
+    }
+
+    private static String offline(int partitions) {
+        return partitions + (partitions == 1 ? " partition is" : " partitions are") + " offline";
     }
 
     /** The other brokers that are down, and whose unsealed WALs have a replica on this node. */
@@ -177,7 +196,8 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                     "Voter " + voter + " of the metadata quorum has been unreachable for several seconds",
                     quorum.observers().contains(voter)
                             ? "Node " + voter + " runs on a new disk, so replace the voter. See " + REPLACE_VOTER
-                            : "Restart node " + voter + ". The quorum requires a majority of its voters"));
+                            : "Start node " + voter
+                                    + ", or check the network to it. The quorum requires a majority of its voters"));
         }
         List<Integer> candidates = quorum.observers().stream()
                 .filter(id -> !quorum.voters().contains(id))
@@ -209,7 +229,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 "quorum",
                 "",
                 "The metadata quorum has no reachable leader",
-                "Restart the voters. Without a leader, nothing fails over, and writes stop when a WAL is full, or at once on a block or express WAL");
+                "Start the voters that are not running, and check the network to the others. Without a leader, nothing fails over, and writes stop when a WAL is full, or at once on a block or express WAL");
     }
 
     CompletableFuture<List<Problem>> mirror() {

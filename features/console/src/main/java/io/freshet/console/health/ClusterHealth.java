@@ -19,12 +19,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ public final class ClusterHealth implements AutoCloseable {
     private static final long CHECK_INTERVAL_MS = 15_000;
     private static final long STORE_INTERVAL_MS = 2_000;
     private static final long CONTROLLER_TIMEOUT_MS = 7_000;
+    private static final long RUNNING_TIMEOUT_MS = 2_000;
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final FeatureContext context;
@@ -142,7 +145,7 @@ public final class ClusterHealth implements AutoCloseable {
         CompletableFuture<Map<Integer, NodeReport>> controllers =
                 status.voters().get();
         List<CompletableFuture<List<Problem>>> parts = List.of(
-                CompletableFuture.completedFuture(cluster.brokers(led)),
+                running(controllers).thenApplyAsync(running -> cluster.brokers(led, running), executor),
                 CompletableFuture.completedFuture(cluster.tables()),
                 CompletableFuture.completedFuture(status.health().problemsOfCluster()),
                 ofController(cluster.quorum(controllers)),
@@ -167,7 +170,20 @@ public final class ClusterHealth implements AutoCloseable {
                         .distinct()
                         .sorted(Comparator.comparing(Problem::level))
                         .toList())
-                .thenApply(DiskShortages::withoutUselessAdvice);
+                .thenApply(DiskShortages::withoutUselessAdvice)
+                .thenApply(StoreAdvice::reconcile);
+    }
+
+    /** A broker that is starting or rejoining is fenced, like one that is down. */
+    private CompletableFuture<IntPredicate> running(CompletableFuture<Map<Integer, NodeReport>> voters) {
+        CompletableFuture<Set<Integer>> following =
+                new QuorumStatus(status.quorum()).running().exceptionally(error -> Set.of());
+        Cancellable timeout =
+                context.services().scheduler().schedule(RUNNING_TIMEOUT_MS, () -> following.complete(Set.of()));
+        return following.thenCombine(voters, (ids, reports) -> {
+            timeout.cancel();
+            return id -> id == context.config().nodeId() || ids.contains(id) || reports.containsKey(id);
+        });
     }
 
     /** A check without a result must not count as passed. */

@@ -2,8 +2,11 @@
 package io.freshet.console.health;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
@@ -12,6 +15,9 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 public record QuorumStatus(Supplier<CompletableFuture<DescribeQuorumResponseData>> leader) {
     /** A voter is late if it has fetched nothing for so long. */
     private static final long LATE_MS = 5_000;
+
+    /** A running node fetches at least twice a second. */
+    private static final long RUNNING_MS = 1_500;
 
     /**
      * The quorum.
@@ -28,15 +34,31 @@ public record QuorumStatus(Supplier<CompletableFuture<DescribeQuorumResponseData
         return leader.get().thenApply(QuorumStatus::read).exceptionally(error -> Quorum.UNKNOWN);
     }
 
+    /** The voters and observers that follow the leader now. */
+    CompletableFuture<Set<Integer>> running() {
+        return leader.get().thenApply(response -> {
+            PartitionData log = response.topics().get(0).partitions().get(0);
+            long newestMs = newestFetchMs(log);
+            return Stream.concat(log.currentVoters().stream(), log.observers().stream())
+                    .filter(node -> newestMs - node.lastFetchTimestamp() <= RUNNING_MS)
+                    .map(ReplicaState::replicaId)
+                    .collect(Collectors.toSet());
+        });
+    }
+
+    private static long newestFetchMs(PartitionData log) {
+        return log.currentVoters().stream()
+                .mapToLong(ReplicaState::lastFetchTimestamp)
+                .max()
+                .orElse(0);
+    }
+
     private static Quorum read(DescribeQuorumResponseData response) {
         if (response.topics().isEmpty() || response.topics().get(0).partitions().isEmpty()) {
             return Quorum.UNKNOWN;
         }
         PartitionData log = response.topics().get(0).partitions().get(0);
-        long newestMs = log.currentVoters().stream()
-                .mapToLong(ReplicaState::lastFetchTimestamp)
-                .max()
-                .orElse(0);
+        long newestMs = newestFetchMs(log);
         return new Quorum(
                 log.leaderId(),
                 log.currentVoters().stream()
