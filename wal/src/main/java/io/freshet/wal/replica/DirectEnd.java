@@ -8,16 +8,21 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.slot.EndRule;
 import io.freshet.wal.slot.QuorumSlots.MainUse;
+import io.freshet.wal.slot.WalKey;
 import io.freshet.wal.slot.WalNotes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the end of a replicated WAL with its replicas alone. The first seal in the quorum counts, and a slot that may have one copy is
  * copied to a second replica. Only a failed attempt consults the cluster's object store, in which an operator can have accepted a loss.
  */
 final class DirectEnd extends ReplicatedEnd {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectEnd.class);
+
     /** While the object store does not respond, the replicas are asked again at this interval. */
     private static final long RETRY_MS = 1_000;
 
@@ -92,6 +97,7 @@ final class DirectEnd extends ReplicatedEnd {
     /** The notes are for a quorum that is restored from a mirror without the seal. Nothing waits for them. */
     @Override
     public void onSealed(long endSlot) {
+        LOG.info("Ended {} at slot {}", WalKey.nameOf(wal), endSlot);
         notePlacement();
         RetryLoop.start(() -> WalNotes.overwriteEnd(main, wal.brokerId(), wal.brokerEpoch(), endSlot));
     }
