@@ -172,16 +172,17 @@ class StatusST {
     @Expects("Failed to seal ")
     void partitionsWhoseWalCannotBeTakenOver() throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), "data");
-                WatchedServer server = start(3, environment(s3), "storage.uri=" + s3.uri());
+                WatchedServer server =
+                        start(3, environment(s3), "storage.uri=" + s3.uri(), "wal.lanes=s3", "wal.lane=s3");
                 Admin admin = server.clients().admin();
                 var producer = server.clients().producer(Map.of())) {
             createOn(admin, 3, 1, Map.of());
             producer.send(new ProducerRecord<>("orders", new byte[1])).get(60, SECONDS);
             s3.inject(Fault.DENIED);
             whilePaused(3, () -> {
-                server.appears("partitions_offline");
+                server.appears("partitions_offline", "wal_blocked");
                 s3.heal();
-                server.hasOnly("broker_down", "voter", NO_SPARE_REPLICA);
+                server.hasOnly("broker_down", "voter");
             });
             server.clears();
             FaultErrors.end();
