@@ -54,5 +54,6 @@ jobs:
           retention-days: 14
           path: |
             target/ci
+            tests/target/bad-day/**/*.log
             target/reports-*.tgz
             **/target/*-reports

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs clients in other languages. */
-final class ForeignClients {
+public final class ForeignClients {
     /** Where their scripts are. */
     static final Path SCRIPTS = Path.of("clients").toAbsolutePath();
 
@@ -35,7 +35,7 @@ final class ForeignClients {
         return project.resolve(script);
     }
 
-    static void assumeInstalled(String what, String... probe) throws InterruptedException {
+    public static void assumeInstalled(String what, String... probe) throws InterruptedException {
         boolean installed;
         try {
             Process process =

@@ -34,7 +34,7 @@ final class Tasks implements AutoCloseable {
             try {
                 action.run();
             } catch (Exception | Error e) {
-                if (closed.getCount() > 0) {
+                if (!isClosed()) {
                     report.error(client, e);
                 }
             }
@@ -44,6 +44,10 @@ final class Tasks implements AutoCloseable {
     /** Paces a client, and returns whether it should continue. */
     boolean pause(long ms) throws InterruptedException {
         return !closed.await(ms, TimeUnit.MILLISECONDS);
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
     }
 
     long running() {

@@ -64,7 +64,7 @@ public final class KafkaProcess extends ServerProcess {
                     Map.of());
         }
 
-        private List<String> java(String... arguments) {
+        public List<String> java(String... arguments) {
             String[] java = {System.getProperty("java.home") + "/bin/java", "-cp", jars + "/*"};
             return Stream.of(java, jvmOptions.split(" "), arguments)
                     .flatMap(Stream::of)

@@ -28,6 +28,8 @@ public final class ClusterPlan {
             new HashMap<>(Map.of("KAFKA_HEAP_OPTS", "-Xms128m -Xmx640m -XX:MaxDirectMemorySize=1g"));
     private Function<LocalClusterNode, Map<String, String>> ownSettings = node -> Map.of();
     private Supplier<Path> distribution = FreshetProcess::distribution;
+    private Function<Path, List<String>> server =
+            installed -> List.of(installed.resolve("bin/freshet").toString(), "server");
     Formatter formatter = KafkaStorage::run;
 
     @Nullable
@@ -83,6 +85,12 @@ public final class ClusterPlan {
         return this;
     }
 
+    /** Runs another server, such as Apache Kafka. The node's properties file is appended to the command. */
+    public ClusterPlan startedBy(List<String> command) {
+        server = installed -> command;
+        return this;
+    }
+
     public ClusterPlan in(NodeNetwork network) {
         this.network = network;
         return this;
@@ -126,10 +134,8 @@ public final class ClusterPlan {
 
     ServerProcess process(LocalClusterNode node, Path installed) throws IOException {
         List<String> command = new ArrayList<>(network == null ? List.of() : network.launcher(node.id()));
-        command.addAll(List.of(
-                installed.resolve("bin/freshet").toString(),
-                "server",
-                node.propertiesFile().toString()));
+        command.addAll(server.apply(installed));
+        command.add(node.propertiesFile().toString());
         Map<String, String> variables = new HashMap<>(environment);
         if (clocks != null) {
             variables.putAll(clocks.environment(node.id()));

@@ -24,6 +24,7 @@ public final class StoreLatency {
     private enum Model {
         NONE,
         STANDARD,
+        OVERLOADED,
         EXPRESS,
         EXPRESS_ACROSS_ZONES
     }
@@ -46,6 +47,11 @@ public final class StoreLatency {
         return new StoreLatency(Model.STANDARD, seed);
     }
 
+    /** Every request takes 1.2 s. */
+    public static StoreLatency overloaded() {
+        return new StoreLatency(Model.OVERLOADED, 0);
+    }
+
     public static StoreLatency likeS3Express(long seed, boolean isAcrossZones) {
         return new StoreLatency(isAcrossZones ? Model.EXPRESS_ACROSS_ZONES : Model.EXPRESS, seed);
     }
@@ -54,6 +60,8 @@ public final class StoreLatency {
     double drawMs(StoreRequest.Kind kind, long bytes) {
         if (model == Model.NONE) {
             return 0;
+        } else if (model == Model.OVERLOADED) {
+            return 1200;
         }
         double exponential = -Math.log(1 - random.nextDouble());
         boolean isSlow = random.nextDouble() < SLOW_SHARE;
