@@ -16,7 +16,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fenced broker rejoins while its bucket is missing. */
 @Slow.Cluster
@@ -27,10 +27,10 @@ class RejoinST {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFencedBrokerWaitsForAMissingBucket(boolean isStoppedMeanwhile) throws Exception {
+    @CsvSource({"s3, false", "s3, true", "replicated, false"})
+    void aFencedBrokerWaitsForAMissingBucketOnlyOnTheS3Wal(String lane, boolean isStoppedMeanwhile) throws Exception {
         try (Store s3 = Store.start(directory.resolve("s3"), "data");
-                Cluster cluster = start(s3)) {
+                Cluster cluster = start(s3, lane)) {
             Clients clients = new Clients(cluster.bootstrap());
             clients.createTopic("orders", 6, Map.of());
             List<TopicPartition> partitions = Workload.partitionsOf("orders", 6);
@@ -47,7 +47,7 @@ class RejoinST {
                 s3.inject(Fault.BUCKET_GONE);
                 probe.resumeAndVerify();
             }
-            awaitLog(cluster, victim, "Restart failed, retrying");
+            awaitLog(cluster, victim, lane.equals("s3") ? "Restart failed, retrying" : "Rejoined the cluster");
 
             if (isStoppedMeanwhile) {
                 cluster.stop(victim);
@@ -67,9 +67,9 @@ class RejoinST {
         }
     }
 
-    private Cluster start(Store s3) throws Exception {
+    private Cluster start(Store s3, String lane) throws Exception {
         String uri = s3.uri("data");
-        Map<String, String> settings = Map.of("storage.uri", uri);
+        Map<String, String> settings = Map.of("storage.uri", uri, "wal.lane", lane);
         Path nodes = directory.resolve("nodes");
         return Cluster.of(nodes, 3)
                 .settings(settings)
