@@ -39,6 +39,7 @@ final class MirrorWriter {
     private static final long WARNING_INTERVAL_MS = 60_000;
     private static final int READS_OF_DAMAGED_SEGMENT = 3;
     private static final long NOT_BEHIND = Long.MIN_VALUE;
+    private static final String NO_RESPONSE = "no response yet";
 
     private final MirrorSettings settings;
     private final MirrorSession session;
@@ -71,7 +72,7 @@ final class MirrorWriter {
     private boolean isClosed;
     private int failures;
     private long warnAfterMs;
-    private String lastError = "no response yet";
+    private String lastError = NO_RESPONSE;
     private @Nullable Cancellable retry;
 
     MirrorWriter(
@@ -109,6 +110,11 @@ final class MirrorWriter {
     /** Whether nodes should stop waiting for the mirror: a backup that fails must not stop the cluster. */
     boolean isStalled() {
         return delayMs() >= settings.stallAfterMs();
+    }
+
+    /** The cause that the warning about a stall reports. */
+    String lastError() {
+        return lastError;
     }
 
     /** Every change below this offset is in the bucket. */
@@ -340,6 +346,7 @@ final class MirrorWriter {
         behindSinceNs = NOT_BEHIND;
         warnAfterMs = settings.stallAfterMs();
         failures = 0;
+        lastError = NO_RESPONSE;
     }
 
     private void end(Header found) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.VotersRecord;
@@ -27,6 +28,7 @@ class MirrorWriterTest {
     private final MirrorBacklog backlog = new MirrorBacklog();
     private final Queue<Runnable> responses = new ArrayDeque<>();
     private Set<Integer> voters = Set.of();
+    private boolean isClaimed = true;
 
     @Test
     void aVoterThatIsAddedWhileItsRemovalIsBeingWrittenIsRecorded() {
@@ -40,6 +42,22 @@ class MirrorWriterTest {
 
         assertThat(writer.endOffset()).isEqualTo(3);
         assertThat(MirrorVoters.read(store, CLUSTER).join()).isEqualTo("1@host:1,2@host:2,3@host:3");
+    }
+
+    @Test
+    void aLaterStallIsNotBlamedOnAnErrorFromBeforeTheLastWrite() {
+        isClaimed = false;
+        MirrorWriter writer = writer();
+        commitVoters(writer, 1, 2, 3);
+        deliverResponses();
+        assertThat(writer.lastError()).contains("storage.uri");
+
+        isClaimed = true;
+        writer.await(backlog.end().offset());
+        deliverResponses();
+
+        assertThat(writer.endOffset()).isEqualTo(1);
+        assertThat(writer.lastError()).isEqualTo("no response yet");
     }
 
     private void commitVoters(MirrorWriter writer, Integer... ids) {
@@ -65,8 +83,13 @@ class MirrorWriterTest {
             case "voter" -> Optional.of(new Node((int) arguments[0], "host", (int) arguments[0]));
             default -> throw new AssertionError(method);
         });
-        MirrorSession session =
-                new MirrorSession(store, CLUSTER, new Uuid(1, 2), Optional.empty(), MirrorPosition.EMPTY);
+        MirrorSession session = new MirrorSession(
+                store,
+                CLUSTER,
+                new Uuid(1, 2),
+                Optional.empty(),
+                MirrorPosition.EMPTY,
+                () -> CompletableFuture.completedFuture(isClaimed));
         return new MirrorWriter(
                 MirrorSettings.of(MirrorMode.ASYNC, session, (delayMs, task) -> () -> {}),
                 host,
