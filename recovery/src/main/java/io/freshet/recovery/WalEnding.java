@@ -105,7 +105,11 @@ public final class WalEnding {
         placed.requireOwnStores(name, placement.get(), true);
         PlacedWal wal = placed.of(name, placement.get());
         if (wal.isReplicated()) {
-            return endReplicated(wal, slot.number());
+            return endReplicated(
+                    wal,
+                    slot.number(),
+                    state.map(known -> new WalNotes.AcceptedLoss(-1, known.startSlot()))
+                            .orElse(WalNotes.AcceptedLoss.BY_COMMAND));
         }
         if (wal.isExpress()) {
             return endExpress(wal, state.map(StorageResponses.Wal::startSlot).orElse(slot.number()));
@@ -176,10 +180,9 @@ public final class WalEnding {
     }
 
     /** Only brokers reach the replicas, so they find the end. */
-    private Report endReplicated(PlacedWal wal, long slot) {
+    private Report endReplicated(PlacedWal wal, long slot, WalNotes.AcceptedLoss loss) {
         if (options.acceptsLoss()) {
-            main.await(WalNotes.acceptLoss(
-                    main.writable(), wal.brokerId(), wal.epoch(), WalNotes.AcceptedLoss.BY_COMMAND));
+            main.await(WalNotes.acceptLoss(main.writable(), wal.brokerId(), wal.epoch(), loss));
         }
         return new Report(
                 wal.key(slot),

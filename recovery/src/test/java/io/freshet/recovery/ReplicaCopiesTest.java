@@ -146,4 +146,15 @@ class ReplicaCopiesTest {
         respond(without(1, LOST), without(2, LOST), without(3, CURRENT));
         assertThat(requireNonNull(blocked().get(0).replicas()).awaited()).isEmpty();
     }
+
+    @Test
+    void anAcceptedLossDoesNotCoverAWalThatItsOwnerHasTrimmedSince() {
+        respond(without(1, LOST), without(2, LOST), without(3, CURRENT));
+        new WalRepair(wal, wal.main, Map::of).acceptLoss(blocked().get(0));
+        assertThat(blocked().get(0).needsConsent()).isFalse();
+
+        place(1, WalState.NOT_SEALED);
+
+        assertThat(blocked().get(0).needsConsent()).isTrue();
+    }
 }

@@ -69,7 +69,7 @@ public final class WalNotes {
      * An operator's permission to end a replicated WAL with the slots that can be read.
      *
      * @param restoredOffset the end of the mirror from which the quorum was restored; -1 for {@code end-wal}
-     * @param maxStartSlot an owner that trims its WAL further has survived the restore, so its later slots are not covered
+     * @param maxStartSlot an owner that trims its WAL further has survived the restore or the command, so its later slots are not covered
      */
     public record AcceptedLoss(long restoredOffset, long maxStartSlot) {
         public static final AcceptedLoss BY_COMMAND = new AcceptedLoss(-1, Long.MAX_VALUE);
@@ -85,9 +85,9 @@ public final class WalNotes {
 
     /** A replicated WAL has no other use for the key. */
     public static CompletableFuture<Void> acceptLoss(ObjectStore main, int brokerId, long walEpoch, AcceptedLoss loss) {
-        List<String> lines = loss.isOfRestore()
-                ? List.of(ACCEPT_LOSS, RESTORED + loss.restoredOffset(), START + loss.maxStartSlot())
-                : List.of(ACCEPT_LOSS);
+        List<String> lines = loss.equals(AcceptedLoss.BY_COMMAND)
+                ? List.of(ACCEPT_LOSS)
+                : List.of(ACCEPT_LOSS, RESTORED + loss.restoredOffset(), START + loss.maxStartSlot());
         return main.put(ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(lines));
     }
 
