@@ -12,7 +12,7 @@
  *  - a replica orders puts and fences, so it confirms no put that an earlier fence response omitted;
  *  - a fence lasts as long as the incarnation;
  *  - the quorum never applies a placement change after a later one, or after the owner counts that store again;
- *  - a LOST store stays LOST when it restarts. Otherwise it counts as rolled back;
+ *  - a LOST store that restarts stays LOST, or else counts as rolled back. It is never VERIFIED again;
  *  - no admission of a leaving node is still in flight when it finds that it has no mark. Otherwise it counts as a bad disk.
  */
 
@@ -30,6 +30,9 @@
 #endif
 #ifndef ROLLBACK
 #define ROLLBACK 1   /* whether they can lose it unnoticed */
+#endif
+#ifndef EXCUSE
+#define EXCUSE 1     /* accept the loss of a slot that no recorded stamp covered, if the takeover relied on stamps */
 #endif
 #ifndef LATE_ADMISSION
 #define LATE_ADMISSION 0 /* 1 drops the last assumption */
@@ -58,6 +61,9 @@ mtype:bug = {
   CHECK_WITHDRAWN,        /* a fence check accepts the response of a store without a mark */
   NO_FENCE,               /* a store reports its slots without fencing the WAL */
   TRUST_RESTARTED,        /* RESTARTED counts as CURRENT */
+  NO_STAMP,               /* a store is VERIFIED without comparing its stamp with the quorum's */
+  FORGET_LOST,            /* a LOST store is VERIFIED after its next start */
+  ONE_VERIFIED,           /* one VERIFIED store suffices */
   TRUST_LOST,             /* LOST counts as RESTARTED */
   UNREACHABLE_IS_LOST,    /* a store that does not respond counts as LOST */
   IGNORE_SPARE,           /* a takeover assumes that the third store has confirmed nothing */
@@ -72,8 +78,12 @@ mtype:bug = {
   OWN_END                 /* a broker ignores an earlier seal */
 };
 
-/* Standings. A report without a standing is a response that has not arrived. */
-mtype = { CURRENT, RESTARTED, LOST };
+/* Standings. A report without a standing is a response that has not arrived. MISVERIFIED is VERIFIED, but has lost a slot that no
+   recorded stamp covered. Only the properties distinguish the two. */
+mtype = { CURRENT, VERIFIED, MISVERIFIED, RESTARTED, LOST };
+
+/* The rules distinguish RESTARTED from LOST only beside a second LOST store. Merging the two otherwise saves states. */
+#define UNVERIFIED (BAD_DISKS > 1 || LATE_ADMISSION || BUG != NO_BUG -> RESTARTED : LOST)
 
 /* Sets of slots are bit masks. */
 #define SLOT(n)         (1 << (n))
@@ -107,6 +117,9 @@ byte note = NONE;            /* the value of acked that slot 1 records, once it 
 byte copied;
 byte notedEnd = NONE;
 
+/* History, for the properties only */
+bool didEndNeedStamps, didNoteNeedStamps;
+
 hidden byte i;               /* used within one step only */
 
 #define MARKED(s)    marked[s]
@@ -128,14 +141,15 @@ hidden byte noCheckAfterEnd;
 
 /* Any disk can be the bad one, before or after the takeover. So the sealed WAL is readable after the loss of any one disk in total. */
 inline checkEnd() {
-  CHECK(acknowledgedBelowEnd, acked <= walEnd);
+  CHECK(acknowledgedBelowEnd, acked <= walEnd || EXCUSE && didEndNeedStamps);
   CHECK(noCheckAfterEnd, !FENCE_CHECKS || walEnd == NONE || COUNT(VOUCHES) < (BUG == CHECK_ONE_STORE -> 1 : 2));
   CHECK(readableBelowEnd, walEnd == NONE || BAD_DISKS > 1 || !(RANGE(start, walEnd) & ~(IN_ANY(HELD) | copied)))
 }
 
-inline seal(slot) {
+inline seal(slot, needsStamps) {
   CHECK(oneEnd, walEnd == NONE || walEnd == slot);
   walEnd = slot;
+  didEndNeedStamps = needsStamps;
   checkEnd()
 }
 
@@ -146,6 +160,7 @@ inline seal(slot) {
                     && (RANGE(start, SLOTS) & ~responses[s] & SLOT(n)))
 #define AWAITS(n)  (counted[s] && n >= acked && (responses[s] & ~confirmed[s] & SLOT(n)))
 #define IS_BAD     (marked[s] && s < BAD_DISKS)
+#define MAY_LOSE(n) (IS_BAD && ROLLBACK && (held[s] & SLOT(n)))
 #define MAY_CHANGE (!counted[s] && (!ownerFenced || BUG == FENCED_CHANGE))
 #define IS_TRIMMED (!(confirmed[s] & RANGE(start, acked)))
 #define MAY_LEAVE  (!marked[s] || BUG == LEAVE_UNCOUNTED && !counted[s] || BUG == LEAVE_SEALED && walEnd != NONE)
@@ -162,6 +177,12 @@ inline restart(newStanding, keptSlots) {
   held[s] = held[s] & keptSlots;
   fenced[s] = false;
   checkEnd()
+}
+
+inline rollBack(n, isStamped) {
+  i = (isStamped -> (BUG == NO_STAMP -> VERIFIED : UNVERIFIED) : MISVERIFIED);
+  i = (standing[s] == RESTARTED || standing[s] == LOST -> UNVERIFIED : i);
+  restart(i, ~SLOT(n))
 }
 
 /* The quorum records another mark, or none. Reads no longer find the slots of the previous one, and the owner ignores its responses. */
@@ -186,11 +207,16 @@ proctype store(byte s) {
   :: d_step { AWAITS(0) -> confirmed[s] = confirmed[s] | SLOT(0) }
   :: d_step { AWAITS(1) -> confirmed[s] = confirmed[s] | SLOT(1) }
 
-  /* The replica restarts with its disk intact, emptied or rolled back. */
-  :: d_step { marked[s] && standing[s] == CURRENT -> restart(RESTARTED, BELOW(SLOTS)) }
+  /* The replica restarts with its disk intact or emptied. It compares its stamp at once, because it only proves less until then. */
+  :: d_step { marked[s] && standing[s] == CURRENT -> restart(VERIFIED, BELOW(SLOTS)) }
   :: d_step { IS_BAD && standing[s] != LOST -> restart(LOST, 0) }
-  :: d_step { IS_BAD && ROLLBACK && (held[s] & SLOT(0)) -> restart(RESTARTED, ~SLOT(0)) }
-  :: d_step { IS_BAD && ROLLBACK && (held[s] & SLOT(1)) -> restart(RESTARTED, ~SLOT(1)) }
+  :: d_step { IS_BAD && ROLLBACK && standing[s] == LOST -> i = (BUG == FORGET_LOST -> VERIFIED : UNVERIFIED); restart(i, 0) }
+
+  /* A recorded stamp covers the slot that a rollback loses, or none does yet. Without a quorum, the latter can hold for any slot. */
+  :: d_step { MAY_LOSE(0) -> rollBack(0, true) }
+  :: d_step { MAY_LOSE(1) -> rollBack(1, true) }
+  :: d_step { MAY_LOSE(0) -> rollBack(0, false) }
+  :: d_step { MAY_LOSE(1) -> rollBack(1, false) }
 
   /* The owner stops counting the store, for any reason. If no change can follow, this equals losing the store's responses. */
   :: d_step { counted[s] && (!ownerFenced || BUG == FENCED_CHANGE) ->
@@ -239,7 +265,7 @@ proctype owner() {
   :: d_step { !ownerFenced -> ownerFenced = true }
 
   /* A broker on the earlier rule seals the WAL with the end in the bucket. */
-  :: d_step { notedEnd != NONE && (walEnd == NONE || BUG == NOTE_REPLACES_SEAL) -> seal(notedEnd) }
+  :: d_step { notedEnd != NONE && (walEnd == NONE || BUG == NOTE_REPLACES_SEAL) -> seal(notedEnd, didNoteNeedStamps) }
   od
 }
 
@@ -259,11 +285,16 @@ proctype owner() {
 #define IS_LOST(s)    (report[s] == LOST && BUG != TRUST_LOST)
 #define REFUTED(a, b) (!marked[a] || !marked[b] || IS_CURRENT(a) || IS_CURRENT(b) || BUG == IGNORE_SPARE && b == 2 \
                        || report[a] && report[b] && !(IS_LOST(a) && IS_LOST(b)) && BUG != ONLY_CURRENT)
-#define MAY_END       (REFUTED(0, 1) && REFUTED(0, 2) && REFUTED(1, 2) && REFUTED(0, 3) && REFUTED(1, 3) && REFUTED(2, 3))
+#define IS_CERTAIN    (REFUTED(0, 1) && REFUTED(0, 2) && REFUTED(1, 2) && REFUTED(0, 3) && REFUTED(1, 3) && REFUTED(2, 3))
 
-/* Two CURRENT stores must suffice, and so must all marked stores unless two are LOST. */
+/* After a wait, which the model can skip or prolong, a VERIFIED store refutes a pair too. */
+#define IS_DOUBTFUL(s) (marked[s] && report[s] != CURRENT && report[s] != VERIFIED && report[s] != MISVERIFIED)
+#define MAY_END       (IS_CERTAIN || COUNT(IS_DOUBTFUL) < 2 && BUG != ONLY_CURRENT || BUG == ONE_VERIFIED && REPORTS(VERIFIED) > 0)
+#define NEEDS_STAMPS  (REPORTS(MISVERIFIED) > 0 && !IS_CERTAIN)
+
+/* Two CURRENT or VERIFIED stores must suffice, and so must all marked stores unless two are LOST. */
 #define REPORTS(kind) ((report[0] == kind) + (report[1] == kind) + (report[2] == kind) + (report[3] == kind))
-#define MUST_END      (REPORTS(CURRENT) >= 2 || !IN_ANY(IS_PENDING) && REPORTS(LOST) < 2)
+#define MUST_END      (REPORTS(CURRENT) + REPORTS(VERIFIED) >= 2 || !IN_ANY(IS_PENDING) && REPORTS(LOST) < 2)
 
 /* A fence in another incarnation than the recorded one is omitted, because the next restart would forget it. */
 inline fence(s) {
@@ -303,8 +334,8 @@ proctype broker(bool usesNote) {
   :: d_step { ownerFenced && MAY_END && !(TO_COPY & ~IN_ANY(HELD)) ->
        copied = copied | (BUG == NO_BUCKET_COPY -> 0 : TO_COPY);
        if
-       :: usesNote -> notedEnd = FIRST_GAP
-       :: !usesNote && (walEnd == NONE || BUG == OWN_END) -> i = FIRST_GAP; seal(i)
+       :: usesNote -> notedEnd = FIRST_GAP; didNoteNeedStamps = NEEDS_STAMPS
+       :: !usesNote && (walEnd == NONE || BUG == OWN_END) -> i = FIRST_GAP; seal(i, NEEDS_STAMPS)
        :: else
        fi;
        for (i : 0 .. 3) { report[i] = 0; seen[i] = 0 } }

@@ -67,6 +67,9 @@ class ReplicatedWalSpinTest {
         "CHECK_WITHDRAWN, noCheckAfterEnd, -DBAD_DISKS=0",
         "NO_FENCE, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "TRUST_RESTARTED, acknowledgedBelowEnd, -DBAD_DISKS=1",
+        "NO_STAMP, acknowledgedBelowEnd, -DBAD_DISKS=1",
+        "FORGET_LOST, acknowledgedBelowEnd, -DBAD_DISKS=1",
+        "ONE_VERIFIED, acknowledgedBelowEnd, -DBAD_DISKS=0",
         "TRUST_LOST, acknowledgedBelowEnd, -DBAD_DISKS=2 -DROLLBACK=0",
         "UNREACHABLE_IS_LOST, acknowledgedBelowEnd, -DBAD_DISKS=1",
         "IGNORE_SPARE, acknowledgedBelowEnd, -DBAD_DISKS=0",
@@ -95,7 +98,13 @@ class ReplicatedWalSpinTest {
                 .contains("assertion violated readableBelowEnd");
     }
 
-    /** This is a limit of the protocol: a rollback looks like a restart. */
+    /** This is a limit of the protocol: the loss of writes after the last stamp looks like a restart. */
+    @Test
+    void aLossAfterTheLastStampAndAnAbsentReplicaCanLoseASlot() throws Exception {
+        assertThat(search("-DSLOTS=1 -DEXCUSE=0", "-O0")).contains("assertion violated acknowledgedBelowEnd");
+    }
+
+    /** This is a limit of the protocol, for the same reason. */
     @Test
     void aRollbackAndASecondBadDiskCanLoseASlot() throws Exception {
         assertThat(search("-DSLOTS=1 -DBAD_DISKS=2", "-O0")).contains("assertion violated acknowledgedBelowEnd");
