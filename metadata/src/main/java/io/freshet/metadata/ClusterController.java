@@ -334,6 +334,11 @@ public interface ClusterController extends StateQueries {
         return submit(CatalogCommandTypes.SWAP_LINK_ENTRIES, changes);
     }
 
+    /** Records the stamp unless its disk has a higher one. INVALID below {@link FreshetVersion#REPLICA_STAMPS}. */
+    default CompletableFuture<Void> stampReplica(ReplicaStamp stamp) {
+        return run(CatalogCommandTypes.STAMP_REPLICA, stamp);
+    }
+
     /** Restores a deleted topic under a new ID. If it replaces another, that happens when the other has {@link MetadataNode#closed}. */
     default CompletableFuture<Void> undeleteTopic(UndoCommandTypes.Undelete request) {
         return run(UndoCommandTypes.UNDELETE_TOPIC, request);

@@ -99,6 +99,9 @@ public final class FreshetVersion {
     /** A takeover of a replicated WAL copies slots to replicas, and does not use the object store. */
     public static final short END_IN_QUORUM = TAGGED_FIELDS;
 
+    /** Stamps of WAL replicas, with which two restarted replicas can end a takeover. */
+    public static final short REPLICA_STAMPS = TAGGED_FIELDS;
+
     /** {@code wal.lane=replicated} on topics, for which earlier releases would use the broker's default WAL. */
     public static final short REPLICATED_NAME = TAGGED_FIELDS;
 

@@ -5,6 +5,7 @@ import static io.freshet.wal.replica.EndProof.Response.CURRENT;
 import static io.freshet.wal.replica.EndProof.Response.LOST;
 import static io.freshet.wal.replica.EndProof.Response.RESTARTED;
 import static io.freshet.wal.replica.EndProof.Response.UNAVAILABLE;
+import static io.freshet.wal.replica.EndProof.Response.VERIFIED;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -117,6 +118,9 @@ class ReplicaCopiesTest {
 
         respond(without(1, UNAVAILABLE), holding(2, 1, 2), without(3, CURRENT));
         assertThat(blocked()).extracting(BlockedWal::slot).containsExactly(wal.key(0));
+
+        respond(without(1, UNAVAILABLE), holding(2, 0, 2), without(3, VERIFIED));
+        assertThat(blocked()).isEmpty();
 
         respond(without(1, UNAVAILABLE), holding(2, 0, 2), without(3, RESTARTED));
         assertThat(blocked().get(0).remedy()).contains("two intact disks", "end-wal --http");

@@ -9,8 +9,10 @@ import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.server.health.ReplicaDeparture;
 import io.freshet.server.health.ReplicaMeters;
 import io.freshet.server.lifecycle.NodeRuntime;
+import io.freshet.server.quorum.QuorumStamps;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.ReplicaDirectory;
+import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.replica.ReplicaTrimmer;
 import io.micrometer.core.instrument.Gauge;
 import java.nio.file.Path;
@@ -54,6 +56,10 @@ record ReplicaWiring(LocalReplica replica, ExecutorService thread) {
         opened.add(
                 "WAL replica trimmer",
                 runtime.scheduler().scheduleRepeatedly(ReplicaTrimmer.PERIOD_MS, trimmer)::cancel);
+        ReplicaStamper stamper = new ReplicaStamper(replica, new QuorumStamps(node), runtime.clock());
+        opened.add(
+                "WAL replica stamper",
+                runtime.scheduler().scheduleRepeatedly(ReplicaStamper.PERIOD_MS, stamper)::cancel);
         Gauge.builder("freshet.wal.replica.disk.bytes", replica, LocalReplica::diskBytes)
                 .register(runtime.meters());
         ReplicaMeters.register(replica.load(), runtime.meters());

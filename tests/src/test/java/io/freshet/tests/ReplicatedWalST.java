@@ -17,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
@@ -71,32 +69,50 @@ class ReplicatedWalST {
 
     @Test
     @LongRun
-    void twoVotersWaitAfterAPowerLossUntilTheOperatorAcceptsThem() throws Exception {
+    void twoIntactDisksSufficeAfterACrashOfAllNodesButARestoredSnapshotDoesNot() throws Exception {
         try (Cluster cluster = start(Map.of());
                 Workload workload = start(cluster)) {
             awaitStores(cluster, 3, cluster.ids());
             awaitProgress(workload);
             FaultErrors.LOST_STORE.allow();
             cluster.ids().forEach(cluster::kill);
+            Path replica = cluster.dataDirectory(1).resolve("wal/replica-1");
+            Path snapshot = Files.createDirectory(directory.resolve("snapshot"));
+            try (Stream<Path> files = Files.list(replica)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, snapshot.resolve(file.getFileName()));
+                }
+            }
             cluster.start(1);
             cluster.start(2);
 
-            for (int id : cluster.ids()) {
-                Pattern advice = Pattern.compile("node 3 is unavailable.* end-wal (wal/" + id + "/\\S+)");
-                String slot = await().atMost(TIMEOUT)
-                        .until(() -> advice.matcher(cluster.log(1) + cluster.log(2)), Matcher::find)
-                        .group(1);
-                storage(
-                                "end-wal",
-                                slot,
-                                "--accept-loss",
-                                "--config",
-                                cluster.propertiesFile(1).toString())
-                        .requireSuccess();
-            }
+            awaitProgress(workload);
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> events(cluster).contains("did not wait for node 3"));
 
+            cluster.start(3);
+            awaitStores(cluster, 3, cluster.ids());
+            cluster.ids().forEach(cluster::kill);
+            Files.move(replica, directory.resolve("replaced"));
+            Files.move(snapshot, replica);
+            cluster.start(1);
+            cluster.start(2);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.log(1))
+                            .contains("the disk was restored from a snapshot")
+                            .containsPattern("cannot prove .*node 1 has an empty or damaged disk"));
+            cluster.start(3);
             awaitProgress(workload);
             assertThat(workload.verify()).isGreaterThan(50);
+        }
+    }
+
+    private static String events(Cluster cluster) throws IOException {
+        try (InputStream body =
+                URI.create("http://" + cluster.http(1) + "/api/events").toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

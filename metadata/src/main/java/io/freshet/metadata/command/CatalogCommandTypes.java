@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.command;
 
+import io.freshet.metadata.ReplicaStamp;
 import io.freshet.rpc.WireReader;
 import io.freshet.rpc.WireWriter;
 import java.util.List;
@@ -16,8 +17,17 @@ public final class CatalogCommandTypes {
     public static final CommandType<List<EntryChange>, Boolean> SWAP_STAGED_OBJECTS =
             swap(75, "swapStagedObjects", MirrorWait.NONE);
 
+    public static final CommandType<ReplicaStamp, CommandType.Done> STAMP_REPLICA = CommandType.doing(
+                    79,
+                    "stampReplica",
+                    MirrorWait.NONE,
+                    Codec.<ReplicaStamp>of(
+                            (out, stamp) -> out.writeString(stamp.diskId()).writeLong(stamp.counter()),
+                            in -> new ReplicaStamp(in.readString(), in.readLong())))
+            .repeatable();
+
     public static final List<CommandType<?, ?>> ALL =
-            List.of(SWAP_CATALOG_ENTRIES, SWAP_LINK_ENTRIES, SWAP_STAGED_OBJECTS);
+            List.of(SWAP_CATALOG_ENTRIES, SWAP_LINK_ENTRIES, SWAP_STAGED_OBJECTS, STAMP_REPLICA);
 
     private CatalogCommandTypes() {}
 

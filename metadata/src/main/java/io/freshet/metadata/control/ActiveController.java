@@ -101,6 +101,7 @@ public final class ActiveController implements ClusterController {
         table.decide(CatalogCommandTypes.SWAP_CATALOG_ENTRIES, CatalogCommands::swap);
         table.decide(CatalogCommandTypes.SWAP_LINK_ENTRIES, CatalogCommands::swapLinks);
         table.decide(CatalogCommandTypes.SWAP_STAGED_OBJECTS, CatalogCommands::swapStaged);
+        table.settle(CatalogCommandTypes.STAMP_REPLICA, CatalogCommands::stamp);
         table.decide(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, RegistryCommands::apply);
     }
 

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.ReplicaStamp;
 import io.freshet.metadata.command.CatalogCommandTypes.EntryChange;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.CatalogRecord;
@@ -51,6 +52,13 @@ final class CatalogCommands {
     static Decision<Boolean> swapLinks(Speculation state, List<EntryChange> changes) {
         FreshetVersion.require(state.image(), FreshetVersion.LINKS, "Cluster linking");
         return swap(state.links(), changes, LINKS);
+    }
+
+    static Decision<Boolean> stamp(Speculation state, ReplicaStamp stamp) {
+        FreshetVersion.require(state.image(), FreshetVersion.REPLICA_STAMPS, "A stamp of a WAL replica");
+        CatalogRecord entry = new CatalogRecord(ReplicaStamp.entryName(stamp.diskId()), Long.toString(stamp.counter()));
+        boolean isNewer = stamp.counter() > ReplicaStamp.recorded(state.catalog(), stamp.diskId());
+        return Decision.of(isNewer ? List.of(entry.versioned()) : List.of(), true);
     }
 
     private static Decision<Boolean> swap(CatalogEntries present, List<EntryChange> changes, Kind kind) {

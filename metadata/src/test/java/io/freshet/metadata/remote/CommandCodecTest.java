@@ -94,6 +94,8 @@ class CommandCodecTest {
                         "72 skipProducerIds",
                         "73 importScramCredentials",
                         "74 applyRegistryCommits",
+                        "75 swapStagedObjects",
+                        "79 stampReplica",
                         "80 barrier",
                         "81 awaitMirror",
                         "82 mirrorDelay",

@@ -21,6 +21,7 @@ import io.freshet.metadata.ManifestPages;
 import io.freshet.metadata.ManifestQuery;
 import io.freshet.metadata.ObjectState;
 import io.freshet.metadata.RegistryCommit;
+import io.freshet.metadata.ReplicaStamp;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
@@ -235,6 +236,7 @@ final class CommandSamples extends DrawnValues {
                         CatalogCommandTypes.SWAP_LINK_ENTRIES,
                         list(() -> new CatalogCommandTypes.EntryChange(text(), null, text())),
                         random.nextBoolean()),
+                new Sample<>(CatalogCommandTypes.STAMP_REPLICA, new ReplicaStamp(text(), random.nextLong()), Done.DONE),
                 new Sample<>(
                         CatalogCommandTypes.SWAP_STAGED_OBJECTS,
                         list(() -> new CatalogCommandTypes.EntryChange(text(), text(), null)),

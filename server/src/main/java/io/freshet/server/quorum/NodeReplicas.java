@@ -16,6 +16,8 @@ import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the replicas of voters on their controller listeners, and those of other brokers on their inter-broker listeners. */
 public final class NodeReplicas implements Replicas, AutoCloseable {
     private static final long UNUSED_MS = TimeUnit.MINUTES.toMillis(3);
+    private static final int MAX_EVENTS = 100;
 
     private final int nodeId;
     private final QuorumNode node;
@@ -36,6 +39,7 @@ public final class NodeReplicas implements Replicas, AutoCloseable {
 
     private final ReplicaConnections connections;
     private final Scheduler.Cancellable sweep;
+    private final Queue<String> events = new ArrayBlockingQueue<>(MAX_EVENTS);
 
     /** @param own the replica of this node, which needs no connection */
     public NodeReplicas(ServerConfig config, QuorumNode node, Replica own, NodeRuntime runtime) {
@@ -69,6 +73,16 @@ public final class NodeReplicas implements Replicas, AutoCloseable {
         MetadataImage image = node.image();
         return FreshetVersion.of(image) >= FreshetVersion.END_IN_QUORUM
                 && image.offset() - WalEpochs.registration(walEpoch) < QuorumRestore.SKIPPED_OFFSETS;
+    }
+
+    @Override
+    public void addEvent(String text) {
+        events.offer(text);
+    }
+
+    @Override
+    public Optional<String> pollEvent() {
+        return Optional.ofNullable(events.poll());
     }
 
     @Override

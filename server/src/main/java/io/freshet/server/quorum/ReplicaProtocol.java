@@ -33,8 +33,8 @@ final class ReplicaProtocol {
     private static final byte CHECK_FENCE = 20;
     private static final byte COPY = 21;
     private static final byte NO_ERROR = 0;
-    private static final List<Replica.Standing> STANDINGS =
-            List.of(Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST);
+    private static final List<Replica.Standing> STANDINGS = List.of(
+            Replica.Standing.CURRENT, Replica.Standing.RESTARTED, Replica.Standing.LOST, Replica.Standing.VERIFIED);
 
     private ReplicaProtocol() {}
 

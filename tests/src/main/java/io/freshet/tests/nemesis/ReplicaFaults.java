@@ -5,6 +5,7 @@ import io.freshet.common.stream.WalStore;
 import io.freshet.tests.kit.cluster.Cluster;
 import io.freshet.tests.nemesis.Disruption.Deed;
 import io.freshet.tests.nemesis.Disruption.Kind;
+import io.freshet.wal.replica.ReplicaStamper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class ReplicaFaults implements WalFaults {
             Kind.DISK_CORRUPT,
             Kind.DISK_EMPTY,
             Kind.DISK_ROLLBACK,
+            Kind.POWER,
             Kind.DRAIN,
             Kind.SCALE);
 
@@ -38,13 +40,16 @@ final class ReplicaFaults implements WalFaults {
     /** The time in which records are acknowledged between two steps of a fault. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
+    /** The age at which a snapshot is detected, with a margin. A newer one is safe only if the other replicas respond. */
+    private static final Duration STAMPED = ReplicaStamper.MAX_DELAY.plusSeconds(5);
+
     private final Cluster cluster;
     private final List<WalDisk> disks;
     private final Redundancy redundancy;
     private final MembershipFaults membership;
 
-    /** Each fault of a disk alternates between occurring with the kill of another broker, and alone. */
-    private final Set<Kind> aloneNext = EnumSet.noneOf(Kind.class);
+    /** A fault of a disk occurs first with the kill of another broker, and then alone. */
+    private final Set<Kind> secondFormNext = EnumSet.noneOf(Kind.class);
 
     ReplicaFaults(Cluster cluster, Path mainBucket) {
         this.cluster = cluster;
@@ -90,11 +95,7 @@ final class ReplicaFaults implements WalFaults {
             case DRAIN -> membership.drain(node);
             case SCALE -> membership.scale(random);
             case ROLLING -> Disruption.of("rolling restart", this::restartInTurn, () -> {});
-            case POWER ->
-                Disruption.of(
-                        "power loss of all nodes",
-                        this::cutPower,
-                        () -> cluster.ids().forEach(cluster::start));
+            case POWER -> power(node);
             default -> ofDisk(kind, victims(random), new Random(random.nextLong()));
         };
     }
@@ -133,6 +134,28 @@ final class ReplicaFaults implements WalFaults {
         }
     }
 
+    private Disruption power(int late) {
+        if (!alternate(Kind.POWER)) {
+            return Disruption.of(
+                    "power loss of all nodes",
+                    this::cutPower,
+                    () -> cluster.ids().forEach(cluster::start));
+        }
+        return Disruption.tolerated(
+                "power loss of all nodes, node " + late + " stays down",
+                LONG_FAULT,
+                () -> {
+                    cutPower();
+                    cluster.ids().stream().filter(id -> id != late).forEach(cluster::start);
+                },
+                () -> cluster.start(late));
+    }
+
+    /** True for every second fault of this kind. */
+    private boolean alternate(Kind kind) {
+        return !secondFormNext.add(kind) && secondFormNext.remove(kind);
+    }
+
     private void cutPower() throws IOException, InterruptedException {
         killAtOnce(cluster.ids());
         for (int id : cluster.ids()) {
@@ -155,7 +178,7 @@ final class ReplicaFaults implements WalFaults {
     private Disruption ofDisk(Kind kind, List<Integer> nodes, Random random) {
         int id = nodes.get(0);
         WalDisk disk = disk(id);
-        boolean isAlone = !aloneNext.add(kind) && aloneNext.remove(kind);
+        boolean isAlone = alternate(kind);
         List<Integer> killed = isAlone ? List.of() : List.of(nodes.get(1));
         Duration delay = Duration.ofMillis(List.of(200, 700, 3000, 30_000).get(random.nextInt(4)));
         boolean isRunning = isAlone || random.nextInt(3) == 0;
@@ -168,12 +191,12 @@ final class ReplicaFaults implements WalFaults {
             case DISK_CORRUPT ->
                 isRunning
                         ? whileRunning("corrupt", id, killed, () -> disk.corrupt(random), () -> crash(id))
-                        : whileDown("corrupt", nodes, isAlone, () -> disk.corrupt(random));
+                        : whileDown("corrupt", nodes, isAlone, STEP, () -> disk.corrupt(random));
             case DISK_EMPTY ->
                 isRunning
                         ? whileRunning("emptied", id, killed, disk::empty, () -> {})
-                        : whileDown("emptied", nodes, isAlone, disk::empty);
-            case DISK_ROLLBACK -> whileDown("rolled back", nodes, isAlone, disk::rollBack);
+                        : whileDown("emptied", nodes, isAlone, STEP, disk::empty);
+            case DISK_ROLLBACK -> whileDown("rolled back", nodes, isAlone, isAlone ? STEP : STAMPED, disk::rollBack);
             default -> throw new IllegalArgumentException(kind.name());
         };
     }
@@ -206,12 +229,13 @@ final class ReplicaFaults implements WalFaults {
      * The first node restarts with a damaged disk. Unless that occurs alone, the third disk is full just before, so that only the second
      * node has the last records. That node is killed too, and returns last: a takeover that does not wait for it loses them.
      */
-    private Disruption whileDown(String state, List<Integer> nodes, boolean isAlone, Deed damage) {
+    private Disruption whileDown(
+            String state, List<Integer> nodes, boolean isAlone, Duration snapshotAge, Deed damage) {
         int id = nodes.get(0);
         String name = "node " + id + " restarts " + state;
         Deed restart = () -> {
             disk(id).snapshot();
-            Disruption.rest(STEP);
+            Disruption.rest(snapshotAge);
             killAtOnce(nodes.subList(0, isAlone ? 1 : 2));
             damage.run();
             cluster.start(id);
@@ -221,7 +245,7 @@ final class ReplicaFaults implements WalFaults {
         }
         return Disruption.of(
                 name + ", kill -9 node " + nodes.get(1),
-                LONG_FAULT.multipliedBy(2),
+                LONG_FAULT.multipliedBy(3),
                 () -> {
                     disk(nodes.get(2)).fill();
                     restart.run();

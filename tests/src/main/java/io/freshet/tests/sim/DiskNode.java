@@ -6,9 +6,13 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.ReplicaNodes;
+import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.replica.ReplicaTrimmer;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +34,15 @@ final class DiskNode {
     private final World world;
     private final SimRandom random;
     private final Set<String> marks = new HashSet<>();
+    /** The quorum's counters of this node's disks. */
+    private final Map<String, Long> stamps = new HashMap<>();
+    /** The marks under which the disk may have lost writes that no stamp covers. */
+    private final Set<String> beyondStamps = new HashSet<>();
+
+    /** The marks that ended before the quorum had a counter of their disk. */
+    private final Set<String> beforeStamps = new HashSet<>();
+
+    private long stampedWrites;
     private SimProcess process;
     private @Nullable LocalReplica replica;
     private List<WalState> wals = List.of();
@@ -57,6 +70,9 @@ final class DiskNode {
     }
 
     void start() {
+        marks.stream()
+                .filter(mark -> stamps.keySet().stream().noneMatch(mark::startsWith))
+                .forEach(beforeStamps::add);
         process = world.newProcess("node-" + id);
         process.setClockRate(CLOCK_RATE);
         SimProcess own = process;
@@ -85,6 +101,63 @@ final class DiskNode {
                 this::request);
         own.scheduleRepeatedly(random.between(200, ReplicaTrimmer.PERIOD_MS), new ReplicaTrimmer(started, quorum));
         own.scheduleRepeatedly(random.between(200, 3_000), this::catchUp);
+        own.scheduleRepeatedly(
+                random.between(200, ReplicaStamper.PERIOD_MS),
+                new ReplicaStamper(started, world.sabotage.stamps(new Stamps()), own));
+    }
+
+    /** The number of the disk's writes of slots that a recorded stamp covers. */
+    long stampedWrites() {
+        return stampedWrites;
+    }
+
+    boolean precedesStamps(String mark) {
+        return beforeStamps.contains(mark);
+    }
+
+    /** Stamps cannot reveal this loss, so the node does not get to verify its disk while a WAL depends on it. */
+    void lostUnstampedWrites() {
+        beyondStamps.addAll(marks);
+    }
+
+    private final class Stamps implements ReplicaStamper.Quorum {
+        @Override
+        public boolean hasStamps() {
+            return DiskNode.this.wals().stream()
+                    .flatMap(wal -> wal.placement().stores().stream())
+                    .noneMatch(store -> beyondStamps.contains(store.mark()));
+        }
+
+        @Override
+        public CompletableFuture<Void> caughtUp() {
+            return request();
+        }
+
+        @Override
+        public List<WalState> wals() {
+            return DiskNode.this.wals();
+        }
+
+        @Override
+        public long recorded(String diskId) {
+            return stamps.getOrDefault(diskId, 0L);
+        }
+
+        @Override
+        public CompletableFuture<Void> record(String diskId, long counter) {
+            long writes = disk.slotWrites();
+            return request()
+                    .thenRun(() -> {
+                        world.counts.add("stamp is recorded");
+                        stamps.merge(diskId, counter, Math::max);
+                        stampedWrites = writes;
+                    })
+                    .thenCompose(committed -> request());
+        }
+    }
+
+    private List<WalState> wals() {
+        return Objects.requireNonNull(world.diskNodes()).unfreedWals();
     }
 
     private long delayMs() {

@@ -24,6 +24,8 @@ import java.util.function.Predicate;
 final class DiskNodeChaos {
     private static final long TICK_MS = 250;
     private static final int MAX_NODES = 7;
+    /** Longer than a takeover waits for a replica. */
+    private static final long LONG_ABSENCE_MS = 9_000;
     /** By then, all faults have ended and their requests have timed out. */
     private static final long OPERATOR_DELAY_MS = 20_000;
 
@@ -54,6 +56,7 @@ final class DiskNodeChaos {
                 node -> beforeSync(node, this::loseAllPower),
                 this::empty,
                 this::corrupt,
+                this::loseFiles,
                 this::vanish,
                 node -> later(anyMs(), rollback(node))));
         faults.removeIf(fault -> random.chance(0.4));
@@ -104,10 +107,14 @@ final class DiskNodeChaos {
                 random.fork());
     }
 
-    /** One node is gone for good, and another one has restarted. */
+    /** One node is gone for good, and another one is gone too, has lost data or cannot verify its disk. */
     private boolean isBeyondOneFailure(WalState wal) {
         List<WalStore> changed = wal.placement().stores().stream()
                 .filter(store -> store.isMarked() && !nodes.isCurrent(store))
+                .filter(store -> nodes.of(store)
+                                .map(node -> node.precedesStamps(store.mark()))
+                                .orElse(true)
+                        || nodes.audit.isHarmed(store.mark()))
                 .toList();
         return changed.size() >= 2
                 && changed.stream().anyMatch(store -> nodes.of(store).isEmpty());
@@ -193,7 +200,7 @@ final class DiskNodeChaos {
         }
         Collections.rotate(stores, random.below(3));
         Predicate<SimProcess> isOwner = owner.process()::equals;
-        switch (random.below(4)) {
+        switch (random.below(5)) {
             case 0 -> {
                 note("running owner is taken over", broker.id());
                 owner.follower().stall(6_000);
@@ -208,8 +215,25 @@ final class DiskNodeChaos {
                     chaos.declareDead(broker);
                 });
             }
+            case 2 -> crashTwo(broker, stores, isOwner);
             default -> loseWithOwner(broker, stores, isOwner);
         }
+    }
+
+    /** Two nodes confirm the last slots, and crash with the owner. One returns, possibly without these, and the other one much later. */
+    private void crashTwo(SimBroker broker, List<DiskNode> stores, Predicate<SimProcess> isOwner) {
+        DiskNode first = stores.get(0);
+        Runnable loss = any(List.of(rollback(first), rollback(first), () -> loseFiles(first), () -> {}, () -> {}));
+        long ms = random.between(100, 2_000);
+        nodes.cut(stores.get(2), isOwner, ms);
+        later(ms, () -> {
+            note("two nodes crash with the owner", first.id);
+            broker.crash(anyMs());
+            restart(first, true);
+            loss.run();
+            nodes.cut(stores.get(1), process -> true, LONG_ABSENCE_MS);
+            chaos.declareDead(broker);
+        });
     }
 
     /** Two nodes confirm the last slots. One of them loses these when the owner fails, and the other one may be unreachable. */
@@ -254,29 +278,43 @@ final class DiskNodeChaos {
 
     private void empty(DiskNode node) {
         if (mayHarm(node, "disk is emptied")) {
-            node.disk.restore(Map.of());
-            if (random.chance(0.7)) {
-                restart(node, true);
-            }
+            damage(node, () -> node.disk.restore(Map.of()), random.chance(0.7));
         }
     }
 
     private void corrupt(DiskNode node) {
         if (mayHarm(node, "disk is corrupted")) {
-            node.disk.corrupt();
-            if (random.chance(0.5)) {
-                restart(node, true);
-            }
+            damage(node, node.disk::corrupt, random.chance(0.5));
         }
+    }
+
+    private void loseFiles(DiskNode node) {
+        if (mayHarm(node, "disk loses files")) {
+            damage(node, node.disk::loseFiles, true);
+        }
+    }
+
+    private void damage(DiskNode node, Runnable damage, boolean restarts) {
+        if (node.stampedWrites() < node.disk.slotWrites()) {
+            node.lostUnstampedWrites();
+        }
+        if (restarts) {
+            restart(node, true);
+        }
+        damage.run();
     }
 
     /** Returns the fault that rolls the disk back to its present contents. */
     private Runnable rollback(DiskNode node) {
         Map<String, byte[]> snapshot = node.disk.snapshot();
+        long writes = node.disk.slotWrites();
         return () -> {
             if (mayHarm(node, "disk is rolled back")) {
                 restart(node, true);
                 node.disk.restore(snapshot);
+                if (node.stampedWrites() <= writes) {
+                    node.lostUnstampedWrites();
+                }
             }
         };
     }

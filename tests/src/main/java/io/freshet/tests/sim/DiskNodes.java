@@ -213,6 +213,11 @@ final class DiskNodes {
             }
 
             @Override
+            public void addEvent(String text) {
+                world.counts.add("takeover relies on stamps");
+            }
+
+            @Override
             public Replica of(int nodeId) {
                 DiskNode node = nodes.getOrDefault(nodeId, destroyed.get(nodeId));
                 if (node == null) {

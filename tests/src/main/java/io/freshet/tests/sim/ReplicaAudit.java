@@ -56,7 +56,7 @@ final class ReplicaAudit {
         Map<String, Copy> added = new HashMap<>();
         ByteBuffer group = ByteBuffer.wrap(bytes);
         int at = 0;
-        while (at + HEADER_BYTES <= bytes.length && group.getInt(at + 12) > 0) {
+        while (file.endsWith(".slots") && at + HEADER_BYTES <= bytes.length && group.getInt(at + 12) > 0) {
             int end = at + HEADER_BYTES + group.getInt(at + 12);
             String key = ObjectKeys.slotKey(group.getInt(at + 24), group.getLong(at + 28), group.getLong(at + 36));
             Copy copy = new Copy(disk, file, position + at, ByteBuffer.wrap(Arrays.copyOfRange(bytes, at, end)));

@@ -10,6 +10,7 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.WriteAheadLog;
 import io.freshet.wal.replica.Replica;
+import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalStores;
 import io.freshet.wal.slot.SlotFormat;
@@ -81,6 +82,11 @@ public class Sabotage {
     /** Whether the replica of a node syncs its files. */
     public boolean syncsReplica(SimProcess node) {
         return true;
+    }
+
+    /** The quorum as the replica of a node sees it. */
+    public ReplicaStamper.Quorum stamps(ReplicaStamper.Quorum real) {
+        return real;
     }
 
     /** Whether a leaving node waits for this WAL if it has the node's mark. */

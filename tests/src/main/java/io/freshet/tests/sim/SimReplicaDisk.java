@@ -28,6 +28,7 @@ final class SimReplicaDisk {
     private Runnable beforeSync = () -> {};
     private long fullUntilMs;
     private long failingUntilMs;
+    private long slotWrites;
 
     private record Write(int position, int sizeBytes, Runnable onSync) {}
 
@@ -129,6 +130,16 @@ final class SimReplicaDisk {
                 && Arrays.equals(inode.durable, position, end, bytes, 0, bytes.length);
     }
 
+    /** Removes about half of the files with slots. */
+    void loseFiles() {
+        files.keySet().removeIf(name -> name.endsWith(".slots") && random.chance(0.5));
+    }
+
+    /** Grows with each write of slots. */
+    long slotWrites() {
+        return slotWrites;
+    }
+
     List<String> names() {
         return List.copyOf(files.keySet());
     }
@@ -226,6 +237,7 @@ final class SimReplicaDisk {
         @Override
         public void write(long position, List<ByteBuffer> parts) throws IOException {
             access(process);
+            slotWrites += name.endsWith(".slots") ? 1 : 0;
             int start = (int) position;
             byte[] bytes = Body.of(parts).toArray();
             parts.forEach(part -> part.position(part.limit()));

@@ -11,6 +11,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaNodes;
+import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.s3.WalStores;
 import io.freshet.wal.slot.SlotFormat;
@@ -60,6 +61,31 @@ class ReplicatedSabotageTest {
         };
     }
 
+    /** A proxy of {@link Replicas} would not do, because the default methods of the real one bypass it. */
+    private static Sabotage withEachReplica(UnaryOperator<Replica> change) {
+        return withReplicas(real -> new Replicas() {
+            @Override
+            public ReplicaNodes nodes() {
+                return real.nodes();
+            }
+
+            @Override
+            public boolean sendsThreeCopies() {
+                return real.sendsThreeCopies();
+            }
+
+            @Override
+            public boolean endsInQuorum(long walEpoch) {
+                return real.endsInQuorum(walEpoch);
+            }
+
+            @Override
+            public Replica of(int nodeId) {
+                return change.apply(real.of(nodeId));
+            }
+        });
+    }
+
     /** @param firstSeed the seed that last found the bug */
     private void requireFound(int firstSeed, String violation, Sabotage sabotage) {
         String found = null;
@@ -95,7 +121,7 @@ class ReplicatedSabotageTest {
 
     @Test
     void findsThatARestartedReplicaClaimsToBeCurrent() {
-        requireFound(63, "is sealed, but was acknowledged", new Sabotage() {
+        requireFound(89, "is sealed, but was acknowledged", new Sabotage() {
             @Override
             public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
                 return real.list(wal, fences)
@@ -107,56 +133,46 @@ class ReplicatedSabotageTest {
     }
 
     @Test
-    void findsThatAnUnreachableNodeCountsAsLost() {
-        requireFound(63, "is sealed, but was acknowledged", withReplicas(real -> new Replicas() {
+    void findsThatAStampIsNotCompared() {
+        requireFound(153, "is sealed, but was acknowledged", new Sabotage() {
             @Override
-            public ReplicaNodes nodes() {
-                return real.nodes();
-            }
-
-            @Override
-            public boolean sendsThreeCopies() {
-                return real.sendsThreeCopies();
-            }
-
-            @Override
-            public boolean endsInQuorum(long walEpoch) {
-                return real.endsInQuorum(walEpoch);
-            }
-
-            @Override
-            public Replica of(int nodeId) {
-                Replica replica = real.of(nodeId);
+            public ReplicaStamper.Quorum stamps(ReplicaStamper.Quorum real) {
                 return lying(
-                        Replica.class,
-                        replica,
-                        "list",
-                        arguments -> replica.list((Replica.Key) arguments[0], (Boolean) arguments[1])
-                                .exceptionally(error -> new Replica.Contents(Replica.Standing.LOST, Map.of())));
+                        ReplicaStamper.Quorum.class,
+                        real,
+                        "recorded",
+                        disk -> Math.min(1, real.recorded((String) disk[0])));
             }
-        }));
+        });
+    }
+
+    @Test
+    void findsThatAnUnreachableNodeCountsAsLost() {
+        requireFound(
+                89,
+                "is sealed, but was acknowledged",
+                withEachReplica(real -> lying(
+                        Replica.class,
+                        real,
+                        "list",
+                        arguments -> real.list((Replica.Key) arguments[0], (Boolean) arguments[1])
+                                .exceptionally(error -> new Replica.Contents(Replica.Standing.LOST, Map.of())))));
     }
 
     @Test
     void findsThatAFenceCheckCountsANodeThatDoesNotConfirmIt() {
         requireFound(
-                1,
+                12,
                 "passes a fence check",
-                withReplicas(real -> lying(Replicas.class, real, "call", arguments -> {
-                    @SuppressWarnings("unchecked")
-                    var request = (Function<Replica, CompletableFuture<Object>>) arguments[1];
-                    return real.call(
-                            (Integer) arguments[0],
-                            replica -> request.apply(lying(
-                                    Replica.class,
-                                    replica,
-                                    "checkFence",
-                                    key -> replica.checkFence((Replica.Key) key[0])
-                                            .exceptionallyCompose(error ->
-                                                    FreshetException.of(error).kind() == ErrorKind.FENCED
-                                                            ? CompletableFuture.failedFuture(error)
-                                                            : CompletableFuture.completedFuture(null)))));
-                })));
+                withEachReplica(real -> lying(
+                        Replica.class,
+                        real,
+                        "checkFence",
+                        key -> real.checkFence((Replica.Key) key[0])
+                                .exceptionallyCompose(
+                                        error -> FreshetException.of(error).kind() == ErrorKind.FENCED
+                                                ? CompletableFuture.failedFuture(error)
+                                                : CompletableFuture.completedFuture(null)))));
     }
 
     @Test
@@ -181,10 +197,8 @@ class ReplicatedSabotageTest {
         requireFound(
                 1,
                 TOO_FEW_COPIES,
-                withReplicas(real -> lying(Replicas.class, real, "of", node -> {
-                    Replica replica = real.of((Integer) node[0]);
-                    return lying(Replica.class, replica, "copy", arguments -> CompletableFuture.completedFuture(null));
-                })));
+                withEachReplica(real ->
+                        lying(Replica.class, real, "copy", arguments -> CompletableFuture.completedFuture(null))));
     }
 
     @Test

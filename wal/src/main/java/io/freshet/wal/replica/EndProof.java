@@ -26,6 +26,7 @@ public record EndProof(Map<Integer, Response> responses) {
     /** A {@link Replica.Standing}, or why there is none. The names are values in {@code /api/storage/wals/copies}. */
     public enum Response {
         CURRENT,
+        VERIFIED,
         RESTARTED,
         LOST,
         /** The node is neither a voter nor a registered broker. */
@@ -36,6 +37,7 @@ public record EndProof(Map<Integer, Response> responses) {
         public static Response of(Replica.Standing standing) {
             return switch (standing) {
                 case CURRENT -> CURRENT;
+                case VERIFIED -> VERIFIED;
                 case RESTARTED -> RESTARTED;
                 case LOST -> LOST;
             };
@@ -46,10 +48,29 @@ public record EndProof(Map<Integer, Response> responses) {
         }
     }
 
-    /** Whether the slot cannot have been acknowledged. One disk may have lost it, but then the other one of its pair would have it. */
+    /** Whether a takeover ends the WAL at the slot. Unless the proof is certain, it first waits briefly for the other replica. */
     public boolean isComplete() {
-        return responses.size() - count(Response.CURRENT) < WalPlacement.EXPRESS_QUORUM
-                || (count(Response.UNAVAILABLE, Response.REMOVED) == 0 && count(Response.LOST) <= 1);
+        return isCertain() || isInEveryPair(Response.CURRENT, Response.VERIFIED);
+    }
+
+    /** Whether the slot cannot have been acknowledged. One disk may have lost it, but then the other one of its pair would have it. */
+    boolean isCertain() {
+        return isInEveryPair(Response.CURRENT) || (absent().isEmpty() && count(Response.LOST) <= 1);
+    }
+
+    /** Whether the proof is complete once the restarted replicas have verified their stamps. */
+    boolean mayComplete() {
+        return isInEveryPair(Response.CURRENT, Response.VERIFIED, Response.RESTARTED);
+    }
+
+    private boolean isInEveryPair(Response... kinds) {
+        return responses.size() - count(kinds) < WalPlacement.EXPRESS_QUORUM;
+    }
+
+    List<Integer> absent() {
+        return Stream.of(Response.UNAVAILABLE, Response.REMOVED)
+                .flatMap(kind -> nodes(kind).stream())
+                .toList();
     }
 
     /** The unavailable nodes that may hold the only copy of a slot. A takeover waits for them even if a loss is accepted. */
@@ -91,7 +112,7 @@ public record EndProof(Map<Integer, Response> responses) {
     }
 
     public boolean hasTwoIntactDisks() {
-        return count(Response.CURRENT, Response.RESTARTED) >= WalPlacement.EXPRESS_QUORUM;
+        return count(Response.CURRENT, Response.VERIFIED, Response.RESTARTED) >= WalPlacement.EXPRESS_QUORUM;
     }
 
     private int count(Response... kinds) {

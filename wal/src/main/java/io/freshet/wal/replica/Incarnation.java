@@ -7,14 +7,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,7 +28,6 @@ final class Incarnation {
     private final String mark;
     private final SlotFiles files;
     private final Map<Replica.Key, Wal> wals = new LinkedHashMap<>();
-    private final Set<String> damagedMarks = new HashSet<>();
 
     private static final class Wal {
         private final NavigableMap<Long, SlotFile.Location> slots = new TreeMap<>();
@@ -47,7 +44,7 @@ final class Incarnation {
     static Incarnation recover(LocalReplica.Parts parts) throws IOException {
         Incarnation opened = new Incarnation(parts, diskId(parts));
         try {
-            opened.damagedMarks.addAll(opened.files.recover(opened::index));
+            opened.files.recover(opened::index);
         } catch (IOException | RuntimeException e) {
             opened.close();
             throw e;
@@ -79,6 +76,14 @@ final class Incarnation {
 
     String mark() {
         return mark;
+    }
+
+    String diskId() {
+        return diskId;
+    }
+
+    DiskHistory history() {
+        return files.history();
     }
 
     SlotFiles files() {
@@ -132,9 +137,7 @@ final class Incarnation {
         if (recorded.equals(mark)) {
             return Replica.Standing.CURRENT;
         }
-        return recorded.startsWith(diskId) && !damagedMarks.contains(recorded)
-                ? Replica.Standing.RESTARTED
-                : Replica.Standing.LOST;
+        return recorded.startsWith(diskId) ? history().standing(recorded) : Replica.Standing.LOST;
     }
 
     ByteBuffer read(Replica.Key key, long number) throws IOException {

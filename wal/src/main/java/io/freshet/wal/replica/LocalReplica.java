@@ -83,8 +83,12 @@ public final class LocalReplica implements Replica {
         return submit(open -> {
             if (open.hasLostFiles()) {
                 LOG.warn("Files of the WAL replica {} were deleted; reopening it", parts.disk);
+                if (Incarnation.hasUsed(parts.disk)) {
+                    open.history().write(); // lists the deleted files, so that the recovery misses them
+                }
                 release();
             }
+            open().history().flush(); // the disk must know a mark before an owner does
             if (failure != null) {
                 open().append(List.of());
                 failure = null;

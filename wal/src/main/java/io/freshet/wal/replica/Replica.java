@@ -63,9 +63,11 @@ public interface Replica {
     enum Standing {
         /** It has been running since, and knows all of them. */
         CURRENT,
+        /** It has recovered them from the same disk, which has everything up to the last stamp in the quorum. */
+        VERIFIED,
         /** It has recovered them from the same disk, which may have been rolled back. */
         RESTARTED,
-        /** Its disk was emptied or is damaged. */
+        /** Its disk was emptied or rolled back, or is damaged. */
         LOST
     }
 }

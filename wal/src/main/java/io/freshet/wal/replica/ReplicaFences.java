@@ -3,31 +3,62 @@ package io.freshet.wal.replica;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.replica.EndProof.Response;
+import io.freshet.wal.slot.EndRule;
 import io.freshet.wal.slot.QuorumSlots;
 import io.freshet.wal.slot.WalKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Fences the replicas of a WAL, and applies {@link EndProof} to their responses. Used by tasks only. */
 final class ReplicaFences {
+    /** How long a takeover waits for a replica before it relies on the stamps of the others. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long POLL_MS = 250;
+
     private final WalState wal;
     private final QuorumSlots<ReplicaPlace> slots;
     private final List<Fence> fences = new ArrayList<>();
+    private final EndRule.Parts parts;
+    private final long beganAtNs;
+    private List<Integer> absent = List.of();
 
     private static final class Fence {
         private final ReplicaPlace place;
-        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private CompletableFuture<Void> ended = new CompletableFuture<>();
         private Replica.@Nullable Contents contents;
         private FreshetException failure = new FreshetException(ErrorKind.UNAVAILABLE, "no response");
 
         Fence(ReplicaPlace place) {
             this.place = place;
+        }
+
+        void await(CompletableFuture<Replica.Contents> request) {
+            CompletableFuture<Void> responded = new CompletableFuture<>();
+            ended = responded;
+            request.whenComplete((listed, error) -> {
+                if (error == null) {
+                    contents = listed;
+                } else {
+                    failure = FreshetException.of(error);
+                }
+                responded.complete(null);
+            });
+        }
+
+        /** The node may have returned, or compared its stamp with the quorum's. */
+        void retryIfUndecided() {
+            if (ended.isDone() && (contents == null || contents.standing() == Replica.Standing.RESTARTED)) {
+                await(place.fenceAgain());
+            }
         }
 
         /** A replica whose copy has proved to be corrupt or missing is damaged, even if it has not noticed that. */
@@ -49,39 +80,60 @@ final class ReplicaFences {
                             ? " is unavailable (" + failure.getMessage() + ")"
                             : switch (contents.standing()) {
                                 case CURRENT -> " is available";
-                                case RESTARTED -> " has restarted";
-                                case LOST -> " has an empty or damaged disk";
+                                case VERIFIED -> " has restarted with an intact disk";
+                                case RESTARTED -> " has restarted, and its disk is not verified";
+                                case LOST -> " has an empty or damaged disk, or a restored snapshot";
                             });
         }
     }
 
-    ReplicaFences(WalState wal, QuorumSlots<ReplicaPlace> slots) {
+    ReplicaFences(WalState wal, QuorumSlots<ReplicaPlace> slots, EndRule.Parts parts) {
         this.wal = wal;
         this.slots = slots;
+        this.parts = parts;
+        this.beganAtNs = parts.clock().nanoTime();
         for (ReplicaPlace place : slots.stores()) {
             if (place.store().isMarked()) {
                 Fence fence = new Fence(place);
                 fences.add(fence);
-                place.fence().whenComplete((contents, error) -> {
-                    fence.contents = contents;
-                    fence.failure = error == null ? fence.failure : FreshetException.of(error);
-                    fence.ended.complete(null);
-                });
+                fence.await(place.fence());
             }
         }
     }
 
     /** Completes with true if the slot was not and cannot be acknowledged, and with false if it has data. Fails if that is unknown. */
     CompletableFuture<Boolean> isEnd(long slot) {
-        if (proof(slot).isComplete()) {
+        EndProof proof = proof(slot);
+        if (proof.isCertain() || slots.hasData(slot)) {
+            absent = List.of();
+            return CompletableFuture.completedFuture(!slots.hasData(slot));
+        }
+        boolean hasWaited = parts.clock().nanoTime() - beganAtNs >= WAIT_NS;
+        if (hasWaited && proof.isComplete()) {
+            absent = proof.absent();
             return CompletableFuture.completedFuture(true);
         }
-        return responses().thenApply(done -> {
-            if (!slots.hasData(slot) && !proof(slot).isComplete()) {
-                throw unknownEnd(proof(slot).remedy(ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot)));
+        CompletableFuture<Void> responses = responses();
+        if (responses.isDone() && (hasWaited || !proof.mayComplete())) {
+            return CompletableFuture.failedFuture(
+                    unknownEnd(proof.remedy(ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot))));
+        }
+        CompletableFuture<Void> round = responses.isDone() ? new CompletableFuture<>() : responses;
+        Scheduler.Cancellable timer = parts.retries().after(POLL_MS, () -> {
+            if (!hasWaited && !round.isDone()) {
+                fences.forEach(Fence::retryIfUndecided);
             }
-            return !slots.hasData(slot);
+            round.complete(null);
         });
+        return round.thenCompose(done -> {
+            timer.cancel();
+            return isEnd(slot);
+        });
+    }
+
+    /** The nodes without which the last possible end was found by relying on stamps; empty if that end is certain. */
+    List<Integer> absent() {
+        return absent;
     }
 
     /** What the responses so far prove about a slot without data. */

@@ -45,13 +45,15 @@ final class ReplicaPlace extends SlotPlace {
 
     /** Fences the whole WAL in the replica, once. */
     CompletableFuture<Replica.Contents> fence() {
-        if (fenced == null) {
-            fenced = noting(retries.repeat(1, slots::fence)).thenApply(contents -> {
-                dataSizes().putAll(contents.sizes());
-                distance = responses.getAndIncrement();
-                return contents;
-            });
-        }
+        return fenced == null ? fenceAgain() : fenced;
+    }
+
+    CompletableFuture<Replica.Contents> fenceAgain() {
+        fenced = noting(retries.repeat(1, slots::fence)).thenApply(contents -> {
+            dataSizes().putAll(contents.sizes());
+            distance = Math.min(distance, responses.getAndIncrement());
+            return contents;
+        });
         return fenced;
     }
 

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.WalStore;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -33,6 +34,14 @@ public interface Replicas {
     /** Whether a WAL is ended without the cluster's object store. Processes may disagree, because only the first seal counts. */
     default boolean endsInQuorum(long walEpoch) {
         return false;
+    }
+
+    /** Keeps the text for the cluster's events. A takeover can precede the start of the broker, which stores them. */
+    default void addEvent(String text) {}
+
+    /** Returns each added event once. */
+    default Optional<String> pollEvent() {
+        return Optional.empty();
     }
 
     /** @throws FreshetException MISSING if the node is neither a voter nor a registered broker */

@@ -33,7 +33,7 @@ class ReplicatedEnd extends QuorumEnd<ReplicaPlace> {
         super(protocol.main(), wal, protocol.slots(wal, mainUse, parts.format(), parts.retries()), parts.retries());
         this.protocol = protocol;
         this.clock = parts.clock();
-        this.fences = new ReplicaFences(wal, slots);
+        this.fences = new ReplicaFences(wal, slots, parts);
     }
 
     @Override
@@ -52,6 +52,18 @@ class ReplicatedEnd extends QuorumEnd<ReplicaPlace> {
     @Override
     protected CompletableFuture<Boolean> fence(long slot) {
         return fences.isEnd(slot);
+    }
+
+    @Override
+    public CompletableFuture<Void> confirm() {
+        if (!fences.absent().isEmpty()) {
+            String event = "The takeover of " + WalKey.nameOf(wal) + " did not wait for "
+                    + EndProof.describe(fences.absent())
+                    + ", and relied on a disk that was verified after a restart";
+            LOG.warn("{}", event);
+            protocol.replicas().addEvent(event);
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     /**

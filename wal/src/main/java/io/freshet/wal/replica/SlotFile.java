@@ -70,8 +70,13 @@ final class SlotFile {
         return name(mark, salt);
     }
 
-    String mark() {
-        return mark;
+    static String markOf(String name) {
+        return name.substring(0, name.lastIndexOf('-'));
+    }
+
+    /** The number of synced slots, up to the first that is missing. */
+    int slotCount() {
+        return slotCount;
     }
 
     int endPosition() {

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ final class SlotFiles {
 
     private final LocalReplica.Parts parts;
     private final String mark;
+    private final DiskHistory history;
     /** In the order in which they were written. */
     private final Map<SlotFile, Usage> files = new LinkedHashMap<>();
     /** The names of closed files that have to be deleted. */
@@ -43,22 +46,29 @@ final class SlotFiles {
     SlotFiles(LocalReplica.Parts parts, String mark) {
         this.parts = parts;
         this.mark = mark;
+        this.history = new DiskHistory(parts.disk(), mark, () -> slotCounts(usage -> usage.neededSlots > 0));
     }
 
-    /** Returns the marks under which slots were damaged. */
-    Set<String> recover(SlotFile.Visitor visitor) throws IOException {
+    DiskHistory history() {
+        return history;
+    }
+
+    void recover(SlotFile.Visitor visitor) throws IOException {
         Set<String> damaged = new HashSet<>();
         for (String name : parts.disk().list()) {
             SlotFile file = SlotFile.open(parts.disk(), name).orElse(null);
             if (file != null && !add(file).recover(visitor)) {
-                LOG.warn(
-                        "File {} of the WAL replica {} is damaged. Other nodes have its records; check the disk",
-                        name,
-                        parts.disk());
-                damaged.add(file.mark());
+                damaged.add(name);
             }
         }
-        return damaged;
+        history.recover(slotCounts(usage -> true), damaged);
+    }
+
+    private Map<String, Integer> slotCounts(Predicate<Usage> isIncluded) {
+        return files.entrySet().stream()
+                .filter(file -> isIncluded.test(file.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toMap(SlotFile::name, SlotFile::slotCount));
     }
 
     private SlotFile add(SlotFile file) {
@@ -82,6 +92,9 @@ final class SlotFiles {
         }
         file.append(group, visitor);
         active = file;
+        if (!group.isEmpty()) {
+            history.slotsAdded();
+        }
     }
 
     /** The name of a file holds the mark of its slots, so a slot under an earlier mark gets a file of its own. */
@@ -99,6 +112,9 @@ final class SlotFiles {
         Optional<SlotFile> free = freeFor(0).reduce((older, newer) -> newer);
         if (free.isEmpty() && parts.disk().freeBytes() < RESERVED_BYTES) {
             throw new IOException("the disk has less than " + (RESERVED_BYTES >> 20) + " MiB of free space");
+        }
+        if (free.isPresent()) {
+            history.release(free.get().name());
         }
         String name = SlotFile.name(mark, salt);
         try {
@@ -127,8 +143,13 @@ final class SlotFiles {
     /** Deletes one file at most, because writes wait meanwhile. */
     void deleteUnused() {
         freeFor(UNUSED_NS).findFirst().ifPresent(unused -> {
-            remove(unused);
-            garbage.add(unused.name());
+            try {
+                history.release(unused.name());
+                remove(unused);
+                garbage.add(unused.name());
+            } catch (IOException e) {
+                LOG.debug("Failed to write a stamp in {}; will retry", parts.disk(), e);
+            }
         });
         String name = garbage.poll();
         if (name != null) {

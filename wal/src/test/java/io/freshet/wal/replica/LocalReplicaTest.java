@@ -6,18 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.wal.replica.Replica.Standing;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +36,18 @@ class LocalReplicaTest {
     private final Path directory;
     private final ReplicaDirectory files;
     private final Replica.Key wal;
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMs() {
+            return 0;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowNs;
+        }
+    };
+    private final MemoryStamps stamps = new MemoryStamps(this::placedWals);
     private LocalReplica replica;
     private long nowNs;
     private long freeBytes = Long.MAX_VALUE;
@@ -52,17 +70,6 @@ class LocalReplicaTest {
                     }
                     return method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, arguments);
                 });
-        Clock clock = new Clock() {
-            @Override
-            public long wallMs() {
-                return 0;
-            }
-
-            @Override
-            public long nanoTime() {
-                return nowNs;
-            }
-        };
         return new LocalReplica(
                 new LocalReplica.Parts(disk, "", thread::add, clock, Randomness.secure(), 50_000, 4096));
     }
@@ -128,7 +135,7 @@ class LocalReplicaTest {
         freeBytes = 0;
         trim(1);
         await(put(wal, 1));
-        assertThat(files.list()).hasSize(2);
+        assertThat(slotFiles()).hasSize(1);
     }
 
     @Test
@@ -150,7 +157,7 @@ class LocalReplicaTest {
         CompletableFuture<Void> rejected = put(wal, 4);
         assertThat(await(replica.list(wal, true)).sizes()).containsOnlyKeys(0L, 1L, 2L, 3L);
         assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
-        assertThat(files.list()).as("the mark and one group").hasSize(2);
+        assertThat(slotFiles()).as("one group").hasSize(1);
         assertThatThrownBy(() -> await(rejected)).hasMessageContaining("is too slow");
         assertThatThrownBy(() -> await(put(wal, 4))).hasMessageContaining("taken over");
     }
@@ -177,7 +184,7 @@ class LocalReplicaTest {
         trim(3);
         failingMethod = "";
         trim(3);
-        assertThat(files.list()).containsExactly("mark");
+        assertThat(slotFiles()).isEmpty();
     }
 
     @Test
@@ -190,6 +197,158 @@ class LocalReplicaTest {
         drain();
         failingMethod = "";
         trim(2);
-        assertThat(files.list()).containsExactly("mark");
+        assertThat(slotFiles()).isEmpty();
+    }
+
+    private List<String> slotFiles() throws IOException {
+        return files.list().stream().filter(name -> name.endsWith(".slots")).toList();
+    }
+
+    private List<WalState> placedWals() {
+        WalPlacement placement = new WalPlacement(1, List.of(WalStore.replica(0, wal.mark())));
+        return List.of(new WalState(5, 7, 0, WalState.NOT_SEALED, placement));
+    }
+
+    /** Runs the stamper, and {@code load}, once a second. */
+    private void stamp(int seconds, IntConsumer load) {
+        ReplicaStamper stamper = new ReplicaStamper(replica, stamps, clock);
+        for (int i = 0; i < seconds; i++) {
+            nowNs += TimeUnit.SECONDS.toNanos(1);
+            load.accept(i);
+            stamper.run();
+            drain();
+        }
+    }
+
+    private void stamp() {
+        stamp(2, second -> {});
+    }
+
+    /** Returns the standing of the first mark. */
+    private Standing restart() {
+        close();
+        replica = create();
+        currentKey();
+        stamp();
+        return await(replica.list(wal, false)).standing();
+    }
+
+    private Map<String, byte[]> snapshot() throws IOException {
+        Map<String, byte[]> contents = new HashMap<>();
+        for (String name : files.list()) {
+            contents.put(name, Files.readAllBytes(directory.resolve(name)));
+        }
+        return contents;
+    }
+
+    private void rollBack(Map<String, byte[]> snapshot) throws IOException {
+        for (String name : files.list()) {
+            files.delete(name);
+        }
+        for (Map.Entry<String, byte[]> file : snapshot.entrySet()) {
+            Files.write(directory.resolve(file.getKey()), file.getValue());
+        }
+    }
+
+    @Test
+    void stampsAreReportedOnlyWhileSlotsArrive() {
+        stamp(60, second -> {});
+        assertThat(stamps.reports).isOne();
+        stamp(60, second -> put(wal, second));
+        assertThat(stamps.reports).isBetween(7, 9);
+        stamp();
+        int reports = stamps.reports;
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+        stamp(60, second -> {});
+        assertThat(stamps.reports).isEqualTo(reports);
+    }
+
+    @Test
+    void aDiskIsVerifiedOnlyWithTheQuorum() {
+        await(put(wal, 0));
+        stamp();
+        stamps.isEnabled = false;
+        assertThat(restart()).isEqualTo(Standing.RESTARTED);
+        stamps.isEnabled = true;
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+    }
+
+    @Test
+    void aMarkFromBeforeTheFirstRecordedStampIsNeverVerified() {
+        await(put(wal, 0));
+        assertThat(restart()).isEqualTo(Standing.RESTARTED);
+        assertThat(restart()).isEqualTo(Standing.RESTARTED);
+    }
+
+    @Test
+    void aCopyUnderAnEarlierMarkKeepsItVerified() {
+        await(put(wal, 0));
+        stamp();
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+        for (long slot : List.of(0L, 1L, 1L)) {
+            await(replica.copy(wal, slot, List.of(ByteBuffer.allocate(100))));
+        }
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+    }
+
+    @Test
+    void aRolledBackDiskIsNeverVerifiedAgain() throws IOException {
+        await(put(wal, 0));
+        stamp();
+        Map<String, byte[]> snapshot = snapshot();
+        await(put(wal, 1));
+        stamp();
+        rollBack(snapshot);
+        assertThat(restart()).isEqualTo(Standing.LOST);
+        await(put(currentKey(), 2));
+        stamp();
+        assertThat(restart()).isEqualTo(Standing.RESTARTED);
+        rollBack(snapshot);
+        assertThat(restart()).isEqualTo(Standing.LOST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissingOrDamagedFileIsRememberedAfterTheFilesAreReused(boolean isMissing) throws IOException {
+        await(put(wal, 0));
+        stamp();
+        Path file = directory.resolve(slotFiles().get(0));
+        if (isMissing) {
+            Files.delete(file);
+        } else {
+            Files.write(file, new byte[100], StandardOpenOption.WRITE);
+        }
+        assertThat(restart()).isEqualTo(Standing.LOST);
+        await(put(currentKey(), 1));
+        assertThat(files.list()).doesNotContain(file.getFileName().toString());
+        assertThat(restart()).isEqualTo(Standing.RESTARTED);
+    }
+
+    @Test
+    void aFileThatIsDeletedInUseIsMissedWithoutAReportedStamp() throws IOException {
+        stamp();
+        await(put(wal, 0));
+        files.delete(slotFiles().get(0));
+        currentKey();
+        assertThat(restart()).isNotEqualTo(Standing.VERIFIED);
+    }
+
+    @Test
+    void aTrimmedFileIsNotMissedAfterItsReuseOrDeletion() {
+        await(put(wal, 0));
+        stamp();
+        trim(1);
+        await(put(wal, 1));
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+        trim(3);
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
+    }
+
+    @Test
+    void aTornStampLeavesThePreviousOne() throws IOException {
+        await(put(wal, 0));
+        stamp();
+        Files.write(directory.resolve("stamp-1"), new byte[] {1, 2, 3, 4}, StandardOpenOption.WRITE);
+        assertThat(restart()).isEqualTo(Standing.VERIFIED);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.wal.replica.MemoryStamps;
 import io.freshet.wal.replica.ReplicaDisk;
 import io.freshet.wal.replica.ReplicaNodes.Role;
 import io.freshet.wal.replica.RestoreGrace;
@@ -26,6 +27,7 @@ class ReplicatedWalTest {
     private final ExpressCluster cluster = new ExpressCluster();
     private final SimRuntime runtime = cluster.runtime;
     private final SimReplicas voters;
+    private final MemoryStamps stamps = new MemoryStamps(() -> List.of(cluster.wal()));
 
     ReplicatedWalTest(@TempDir Path directory) {
         voters = new SimReplicas(runtime, directory);
@@ -189,7 +191,7 @@ class ReplicatedWalTest {
     }
 
     @Test
-    void afterARestartOfOneVoterATakeoverWaitsForAnUnavailableOne() {
+    void withAnUnverifiedDiskATakeoverWaitsForAnUnavailableVoter() {
         writeTwoSlots();
         voters.down.add(0);
         voters.start(1, "");
@@ -199,6 +201,54 @@ class ReplicatedWalTest {
                         "node 1 has restarted",
                         "node 2 is available",
                         "end-wal " + slotKey(2) + " --accept-loss");
+        voters.down.clear();
+        assertThat(takeOver()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void twoIntactDisksEndAWalAfterAShortWait(int restarted) {
+        writeTwoSlots();
+        voters.stamp(stamps);
+        voters.down.add(0);
+        for (int id = 1; id <= restarted; id++) {
+            voters.start(id, "");
+        }
+        var takeover = cluster.takeOver(List.of());
+        runtime.advance(2_000);
+        voters.stamp(stamps);
+        runtime.advance(2_500);
+        assertThat(takeover).isNotDone();
+        runtime.advance(1_500);
+        assertThat(takeover).isCompleted();
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(2);
+        assertThat(voters.events).singleElement().asString().contains("did not wait for node 0");
+    }
+
+    @Test
+    void aVoterThatReturnsDuringTheWaitEndsIt() {
+        writeTwoSlots();
+        voters.stamp(stamps);
+        voters.down.add(0);
+        voters.start(1, "");
+        voters.stamp(stamps);
+        var takeover = cluster.takeOver(List.of());
+        runtime.advance(1_000);
+        voters.down.clear();
+        runtime.advance(1_000);
+        assertThat(takeover).isCompleted();
+        assertThat(voters.events).isEmpty();
+    }
+
+    @Test
+    void aDiskThatHasLostItsFilesDoesNotCountAsIntact() throws IOException {
+        writeTwoSlots();
+        voters.stamp(stamps);
+        voters.down.add(0);
+        voters.start(1, "");
+        voters.disk(1).delete(voters.disk(1).list().get(0));
+        voters.stamp(stamps);
+        assertThatThrownBy(this::takeOver).hasMessageContaining("node 1 has an empty or damaged disk");
         voters.down.clear();
         assertThat(takeOver()).isEqualTo(2);
     }

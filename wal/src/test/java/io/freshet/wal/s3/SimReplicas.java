@@ -9,6 +9,7 @@ import io.freshet.wal.replica.ReplicaDirectory;
 import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.ReplicaNodes.Node;
 import io.freshet.wal.replica.ReplicaNodes.Role;
+import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.replica.Replicas;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ final class SimReplicas implements Replicas {
 
     final List<String> copies = new ArrayList<>();
     final Map<Integer, Long> putDelaysMs = new HashMap<>();
+    final List<String> events = new ArrayList<>();
     Role role = Role.CONTROLLER;
     boolean sendsThreeCopies = true;
     boolean endsInQuorum = true;
@@ -58,6 +60,24 @@ final class SimReplicas implements Replicas {
                 id,
                 new LocalReplica(new LocalReplica.Parts(
                         disk(id), rack, host.executor(), runtime, host.randomness(), 1 << 20, 1 << 20)));
+    }
+
+    /** Each replica compares its stamp with the quorum's, and reports a new one if that is due. */
+    void stamp(ReplicaStamper.Quorum quorum) {
+        for (LocalReplica replica : replicas.values()) {
+            replica.start();
+            ReplicaStamper stamper = new ReplicaStamper(replica, quorum, runtime);
+            for (int round = 0; round < 2; round++) {
+                runtime.advance(10);
+                stamper.run();
+            }
+        }
+        runtime.advance(10);
+    }
+
+    @Override
+    public void addEvent(String text) {
+        events.add(text);
     }
 
     ReplicaDirectory disk(int id) {

@@ -274,6 +274,12 @@ public final class ClusterHealth implements AutoCloseable {
     }
 
     private void storeEvents() {
+        context.storage()
+                .walStores()
+                .replicas()
+                .pollEvent()
+                .ifPresent(text ->
+                        events.add(new Event(context.services().clock().wallMs(), -1, Problem.NOTE, text, null, "")));
         if (isStoring.compareAndSet(false, true)) {
             events.store().whenComplete((done, error) -> isStoring.set(false));
         }
