@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class StagingUploads implements UploadTarget {
     private static final Logger LOG = LoggerFactory.getLogger(StagingUploads.class);
     /** Counts from the last put that succeeded, so a store that is merely saturated slows the producers down instead. */
-    static final long PATIENCE_MS = 2_000;
+    static final long STORE_TIMEOUT_MS = 2_000;
     /** Leaves time for staging and the commit while a handover has parked its partitions. */
     static final long URGENT_MS = 400;
 
@@ -119,7 +119,7 @@ public final class StagingUploads implements UploadTarget {
             long nowMs = parts.nowMs() - ChunkSource.sizeBytes(body) / BYTES_PER_MS;
             if (putFailure != null
                     || backlog.isStoreFailing()
-                    || nowMs - Math.max(beganMs, succeededAtMs) >= PATIENCE_MS
+                    || nowMs - Math.max(beganMs, succeededAtMs) >= STORE_TIMEOUT_MS
                     || (nowMs - beganMs >= URGENT_MS && isUrgent.getAsBoolean())) {
                 stage(1);
             } else {

@@ -89,7 +89,7 @@ class StagingTest {
     void onlyTheFirstUploadWaitsForASilentStore() {
         cluster.storeState = StoreState.SILENT;
 
-        assertThat(put(1, false)).isBetween(StagingUploads.PATIENCE_MS, StagingUploads.PATIENCE_MS + 300);
+        assertThat(put(1, false)).isBetween(StagingUploads.STORE_TIMEOUT_MS, StagingUploads.STORE_TIMEOUT_MS + 300);
         assertThat(put(2, false)).isLessThan(50);
         cluster.sim.advance(300_000);
         assertThat(put(3, false)).isLessThan(50);
