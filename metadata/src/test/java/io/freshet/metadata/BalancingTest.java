@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.stream.StagedObject;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ConfigChange;
@@ -20,6 +21,8 @@ import io.freshet.metadata.balance.BalanceDescription.BrokerState;
 import io.freshet.metadata.balance.Load;
 import io.freshet.metadata.balance.LoadReport;
 import io.freshet.metadata.balance.PartitionLoad;
+import io.freshet.metadata.command.CatalogCommandTypes;
+import io.freshet.metadata.command.CatalogCommandTypes.EntryChange;
 import io.freshet.metadata.log.RaftLogSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,6 +218,35 @@ class BalancingTest {
     void explainsWhyTopicsWithoutIdempotenceStay() {
         get(any().controller.reportLoads(new LoadReport(1, epoch(1), List.of(), Load.NONE, List.of(topic().id()))));
         assertThat(describe().notes()).anyMatch(note -> note.contains("idempotence (1 now)"));
+    }
+
+    @Test
+    void nothingMovesWhileObjectsAreStaged() {
+        String entry = new StagedObject(7, StagedObject.State.WRITTEN, 100, 0, 1, List.of(1, 2)).encode();
+        swapStaged(new EntryChange(StagedObject.name(7), null, entry));
+        // Longer than the period of the balancer.
+        Awaitility.await()
+                .during(Duration.ofSeconds(7))
+                .atMost(Duration.ofSeconds(40))
+                .untilAsserted(() -> {
+                    report();
+                    assertThat(any().node.manifests().pendingReassignments()).isEmpty();
+                });
+        BalanceDescription waiting = describe();
+        assertThat(waiting.moves()).isNotEmpty();
+        assertThat(waiting.movesAllowed()).isZero();
+        assertThat(waiting.notes()).anyMatch(note -> note.contains("staged objects"));
+
+        swapStaged(new EntryChange(StagedObject.name(7), entry, null));
+        await(() -> {
+            report();
+            assertThat(any().node.manifests().pendingReassignments()).isNotEmpty();
+        });
+    }
+
+    private void swapStaged(EntryChange change) {
+        assertThat(get(any().controller.submit(CatalogCommandTypes.SWAP_STAGED_OBJECTS, List.of(change))))
+                .isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.freshet.metadata.control;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.StagedObject;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalancePlan;
 import io.freshet.metadata.balance.BalancePlanner;
@@ -124,7 +125,11 @@ public final class Balancer {
             queue.submit(now -> Decision.of(moves.takeBack(now, !isEnabled), true));
         }
         int allowed = allowed(view);
-        if (!isEnabled || allowed == 0 || !waitedFor().isEmpty() || !isPlanning.compareAndSet(false, true)) {
+        if (!isEnabled
+                || allowed == 0
+                || !waitedFor().isEmpty()
+                || isStaging(state)
+                || !isPlanning.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -217,6 +222,12 @@ public final class Balancer {
                 .toList();
     }
 
+    /** Without the object store, a partition that moves loses its cached records, and its coordinator cannot load. */
+    private static boolean isStaging(ClusterState state) {
+        return state.catalog().stagedObjects().stream()
+                .anyMatch(object -> object.state() == StagedObject.State.WRITTEN);
+    }
+
     private static int allowed(BalanceView view) {
         return Math.max(0, view.settings().movesPerMinute() - view.begun());
     }
@@ -242,8 +253,9 @@ public final class Balancer {
         return queue.query(state -> {
             BalanceView view = view(state);
             List<Integer> waitedFor = waitedFor();
+            boolean isStaging = isStaging(state);
             try {
-                return CompletableFuture.supplyAsync(() -> description(view, waitedFor), planner);
+                return CompletableFuture.supplyAsync(() -> description(view, waitedFor, isStaging), planner);
             } catch (RejectedExecutionException e) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
@@ -253,11 +265,11 @@ public final class Balancer {
         });
     }
 
-    private BalanceDescription description(BalanceView view, List<Integer> waitedFor) {
+    private BalanceDescription description(BalanceView view, List<Integer> waitedFor, boolean isStaging) {
         Gathered gathered = view.gather();
         BalancePlan plan =
                 BalancePlanner.plan(gathered.cluster(view), view.settings().tolerance(), BalanceDescription.MAX_MOVES);
-        int allowed = view.settings().isEnabled() && waitedFor.isEmpty() ? allowed(view) : 0;
+        int allowed = view.settings().isEnabled() && waitedFor.isEmpty() && !isStaging ? allowed(view) : 0;
         return new BalanceDescription(
                 nodeId,
                 view.settings(),
@@ -271,10 +283,11 @@ public final class Balancer {
                 gathered.inProgress.subList(0, Math.min(gathered.inProgress.size(), BalanceDescription.MAX_MOVES)),
                 gathered.excluded,
                 gathered.resting,
-                notes(view, plan, waitedFor, gathered));
+                notes(view, plan, waitedFor, isStaging, gathered));
     }
 
-    private static List<String> notes(BalanceView view, BalancePlan plan, List<Integer> waitedFor, Gathered gathered) {
+    private static List<String> notes(
+            BalanceView view, BalancePlan plan, List<Integer> waitedFor, boolean isStaging, Gathered gathered) {
         List<String> notes = new ArrayList<>();
         if (!view.settings().isEnabled()) {
             notes.add("Balancing is paused (" + BalanceSettings.ENABLED + "=false): no partitions are moved");
@@ -282,6 +295,9 @@ public final class Balancer {
         if (!waitedFor.isEmpty()) {
             notes.add("No partitions are moved until brokers " + waitedFor
                     + " have reported their load, which takes a few seconds");
+        }
+        if (isStaging) {
+            notes.add("No partitions are moved until the object store has received the staged objects");
         }
         if (plan.loads().size() < 2) {
             notes.add("Fewer than two brokers participate in balancing: no partitions can be moved");

@@ -273,7 +273,7 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                                                 "",
                                                 "Broker " + busiest + " leads " + most + " of " + total + " partitions",
                                                 balance.settings().isEnabled()
-                                                        ? "The balancer is moving partitions. If this lasts, bin/freshet balance shows what delays it"
+                                                        ? "The balancer moves partitions automatically. If this lasts, bin/freshet balance shows what delays it"
                                                         : "Set balance.enabled=true, or move partitions as bin/freshet balance proposes")));
     }
 }
