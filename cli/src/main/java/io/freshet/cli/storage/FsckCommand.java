@@ -10,6 +10,7 @@ import io.freshet.recovery.Fsck;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Rebuild;
 import io.freshet.recovery.RebuiltNode;
+import io.freshet.recovery.StagedFiles;
 import io.freshet.server.inspect.StorageResponses;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.tables.api.TableBrokerKeys;
@@ -207,6 +208,8 @@ final class FsckCommand implements Callable<Integer> {
                     node, scram, clusterId, map, acceptLoss, deep, threads, uri, tablesUri, walStores.options());
             Rebuild.Result result = Rebuild.run(store, options, new RecoveryOutput(print));
             printFound(result.report());
+            config.flatMap(given -> StagedFiles.warning(given.stagingDirectory(), store))
+                    .ifPresent(print::progress);
             printNextStep(result, options, config);
             print.json(result.report());
             return result.report().findingCount() == 0 ? 0 : 1;

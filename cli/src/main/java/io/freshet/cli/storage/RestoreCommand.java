@@ -9,6 +9,7 @@ import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Restore;
 import io.freshet.recovery.RestoreReport;
+import io.freshet.recovery.StagedFiles;
 import io.freshet.recovery.backup.BackupReport;
 import io.freshet.recovery.backup.BackupRestore;
 import io.freshet.server.admission.ClusterOrigin;
@@ -98,6 +99,7 @@ final class RestoreCommand implements Callable<Integer> {
         ClusterOrigin.selectRoutes(server.storageUri());
         BackupReport backup = copyBackup(server);
         try (OpenStore store = OpenStore.open(server.storageUri())) {
+            StagedFiles.warning(server.stagingDirectory(), store).ifPresent(print::progress);
             result = new Restore(server, store, options)
                     .ofBackup(
                             backup == null ? "" : backup.point().voters(),
