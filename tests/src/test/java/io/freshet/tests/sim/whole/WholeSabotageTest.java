@@ -177,7 +177,7 @@ class WholeSabotageTest {
 
     @Test
     void findsALateMarkerThatEndsTheNextTransaction() {
-        String violation = found("transactions: late markers are accepted", 39, QuorumSabotage.NONE, new Sabotage() {
+        String violation = found("transactions: late markers are accepted", 103, QuorumSabotage.NONE, new Sabotage() {
             @Override
             public boolean ordersMarkers() {
                 return false;
