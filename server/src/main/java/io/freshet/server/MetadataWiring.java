@@ -55,6 +55,7 @@ import io.freshet.server.health.DiskSpace;
 import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaAdmission;
 import io.freshet.server.health.SlowDisk;
+import io.freshet.server.health.SlowMetadataDisk;
 import io.freshet.server.health.SocketProbes;
 import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.Liveness;
@@ -327,6 +328,7 @@ public final class MetadataWiring {
         if (!quorum.isController()) {
             return admission::problems;
         }
+        runtime.health().add(new SlowMetadataDisk(config.metadataDirectory(), node::slowSyncMs));
         QuorumWatch watch = QuorumWatch.start(node, config, runtime, opened);
         return () -> {
             List<Problem> problems = watch.problems();
