@@ -63,7 +63,9 @@ record StagingWiring(StagingStore store, UploadTarget target) {
         runtime.health().add(() -> StagingHealth.ofBroker(upload, copies.backlog()));
         return new StagingWiring(
                 new StagingStore(parts),
-                config.wal().isReplicated() ? new StagingUploads(parts, upload) : UploadTarget.of(bucket));
+                config.wal().isReplicated()
+                        ? opened.add("staging of uploads", new StagingUploads(parts, upload))
+                        : UploadTarget.of(bucket));
     }
 
     private static double secondsLeft(CopyWatch.Backlog backlog) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.storage.staging;
 
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.RetryLoop;
@@ -9,7 +10,9 @@ import io.freshet.objectstore.ChunkSource;
 import io.freshet.storage.UploadTarget;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the objects of uploads to the object store, and stages them if the store fails or does not respond in time. */
-public final class StagingUploads implements UploadTarget {
+public final class StagingUploads implements UploadTarget, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StagingUploads.class);
     /** Counts from the last put that succeeded, so a store that is merely saturated slows the producers down instead. */
     static final long STORE_TIMEOUT_MS = 2_000;
@@ -30,6 +33,7 @@ public final class StagingUploads implements UploadTarget {
 
     private final StagingParts parts;
     private final BacklogUpload backlog;
+    private final Set<CompletableFuture<Void>> unfinished = ConcurrentHashMap.newKeySet();
     private volatile long succeededAtMs;
 
     public StagingUploads(StagingParts parts, BacklogUpload backlog) {
@@ -49,8 +53,17 @@ public final class StagingUploads implements UploadTarget {
             return UploadTarget.of(parts.bucket()).put(objectId, body, isUrgent);
         }
         Attempt attempt = new Attempt(objectId, body, isUrgent);
+        unfinished.add(attempt.durable);
+        attempt.durable.whenComplete((done, error) -> unfinished.remove(attempt.durable));
         attempt.start();
         return new Put(attempt.durable, attempt.released);
+    }
+
+    /** Fails the puts in progress, so that their bodies are released although the scheduler no longer runs. */
+    @Override
+    public void close() {
+        unfinished.forEach(put ->
+                put.completeExceptionally(new FreshetException(ErrorKind.UNAVAILABLE, "The broker is stopping")));
     }
 
     /** Runs one put to the store and any number of staged writes, and fails when the put and a staged write have both failed. */
@@ -95,7 +108,9 @@ public final class StagingUploads implements UploadTarget {
         }
 
         private void startPut() {
-            users.incrementAndGet();
+            if (!retain()) {
+                return;
+            }
             CompletableFuture<Void> started =
                     RetryLoop.start(() -> parts.bucket().put(ObjectKeys.dataKey(objectId), body));
             put = started;

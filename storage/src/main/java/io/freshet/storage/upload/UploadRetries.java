@@ -6,7 +6,9 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,6 +22,7 @@ final class UploadRetries {
 
     private final Scheduler scheduler;
     private final BooleanSupplier isStopped;
+    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
     UploadRetries(Scheduler scheduler, BooleanSupplier isStopped) {
         this.scheduler = scheduler;
@@ -50,8 +53,24 @@ final class UploadRetries {
                             error.kind(),
                             error.getMessage(),
                             delayMs);
-                    scheduler.schedule(delayMs, retry);
+                    waiting.add(retry);
+                    if (isStopped.getAsBoolean()) {
+                        resume(retry);
+                    } else {
+                        scheduler.schedule(delayMs, () -> resume(retry));
+                    }
                 });
+    }
+
+    /** Fails the operations that wait for a retry. A closed scheduler would drop them, and they would never release their buffers. */
+    void onStop() {
+        waiting.forEach(this::resume);
+    }
+
+    private void resume(Runnable retry) {
+        if (waiting.remove(retry)) {
+            retry.run();
+        }
     }
 
     private void requireRunning(String what) {

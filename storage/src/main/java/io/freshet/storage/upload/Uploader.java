@@ -358,6 +358,7 @@ public final class Uploader implements AutoCloseable {
             requested = new ArrayList<>();
         }
         tick.cancel();
+        retries.onStop();
         pending.forEach(request -> request.completeExceptionally(closedError()));
     }
 }

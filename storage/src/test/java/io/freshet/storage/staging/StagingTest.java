@@ -86,6 +86,21 @@ class StagingTest {
     }
 
     @Test
+    void closingFailsAPutAtOnceButReleasesItsBodyOnlyAfterTheRequest() {
+        cluster.storeState = StoreState.SILENT;
+        UploadTarget.Put put = begin(1, 1, false);
+
+        cluster.node(1).target.close();
+
+        assertThat(put.durable()).isCompletedExceptionally();
+        cluster.sim.advance(59_000);
+        assertThat(put.released()).isNotDone();
+        cluster.sim.advance(2_000);
+        assertThat(put.released()).isCompleted();
+        assertThat(cluster.entries).isEmpty();
+    }
+
+    @Test
     void onlyTheFirstUploadWaitsForASilentStore() {
         cluster.storeState = StoreState.SILENT;
 
