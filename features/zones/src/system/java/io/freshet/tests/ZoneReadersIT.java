@@ -112,7 +112,7 @@ class ZoneReadersIT {
                 createTopics(cluster);
                 producer.initTransactions();
                 readTail(cluster, producer);
-                readAcrossAMove(cluster, producer);
+                readAcrossAMove(cluster, producer, lane);
                 readDeletedRecords(cluster);
             } finally {
                 readers.forEach(reader -> reader.consumer.close(CloseOptions.timeout(Duration.ZERO)));
@@ -154,7 +154,8 @@ class ZoneReadersIT {
     }
 
     /** The move uploads the records, so a new consumer reads segments. */
-    private void readAcrossAMove(EmbeddedCluster cluster, KafkaProducer<String, String> producer) throws Exception {
+    private void readAcrossAMove(EmbeddedCluster cluster, KafkaProducer<String, String> producer, String lane)
+            throws Exception {
         producer.beginTransaction();
         send(producer);
         for (TopicPartition partition : BOTH) {
@@ -164,6 +165,7 @@ class ZoneReadersIT {
             readers.forEach(Reader::poll);
             return cluster.leader("s3", 0) == 3 && cluster.leader("block", 0) == 3;
         });
+        int sentBefore = sent;
         send(producer);
         producer.abortTransaction();
         write(producer);
@@ -171,7 +173,9 @@ class ZoneReadersIT {
         awaitAllRecords();
 
         assertThat(metric(cluster, 1, "freshet_zone_proxied_bytes_total")).isGreaterThan(2.0 * sent * PADDING.length());
-        assertThat(tailBytes(cluster, 1)).isLessThan(sent * PADDING.length() / 2.0);
+        // Once zone b reads from the new leader, broker 1 is the spare, and has no copy of the newest slots.
+        int crossingTails = lane.equals("s3") ? 1 : 2;
+        assertThat(tailBytes(cluster, 1)).isLessThan(1.05 * crossingTails * (sent - sentBefore) * PADDING.length());
         assertThat(metric(cluster, 2, "freshet_zone_reader_failures_total", "store"))
                 .isZero();
     }
