@@ -4,6 +4,7 @@ package io.freshet.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -95,7 +96,13 @@ class RequestsInFlightTest extends ServerOnSockets {
     void aBusyEventLoopStartsMoreRequestsBeforeADisconnectTakesEffect() throws Exception {
         CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
         try (RawClient client = new RawClient(port)) {
-            int admitted = flood(client, small(), 300);
+            // One write, so that the server has already read the requests that it cannot admit yet.
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            for (int i = 0; i < 400; i++) {
+                frames.writeBytes(RawClient.frame(small(), i));
+            }
+            client.send(frames.toByteArray());
+            int admitted = settledCount(300);
             KafkaRequest first = waiting.remove();
             first.runOnEventLoop(mayContinue::join);
             respond(first);
