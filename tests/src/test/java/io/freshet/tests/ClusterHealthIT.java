@@ -256,7 +256,10 @@ class ClusterHealthIT {
 
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(get(cluster.server(1), "/api/status"))
-                            .contains("gets no response from the object store", "Keep all disks")
+                            .contains(
+                                    "The object store fails for brokers 1, 2, 3",
+                                    "gets no response from the object store",
+                                    "Keep all disks")
                             .doesNotContain("Do not stop a broker"));
 
             proxy.heal();

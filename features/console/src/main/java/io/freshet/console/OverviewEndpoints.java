@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.freshet.broker.health.Problem;
 import io.freshet.broker.http.HttpPermissions;
 import io.freshet.broker.peers.Peers.Responses;
@@ -9,6 +10,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.console.health.ClusterHealth;
 import io.freshet.console.health.QuorumStatus;
 import io.freshet.console.health.QuorumStatus.Quorum;
+import io.freshet.console.health.StoreOutage;
 import io.freshet.metadata.MemberState;
 import java.util.Collection;
 import java.util.Comparator;
@@ -84,9 +86,17 @@ record OverviewEndpoints(
     /**
      * {@code /api/status}.
      *
+     * @param summary the same problems, with the symptoms of one cause combined; null if there is nothing to combine
      * @param lateGroups they do not affect {@code isHealthy}, because a slow or stopped consumer is not a fault of the cluster
      */
-    record Status(boolean isHealthy, List<Problem> problems, List<GroupEndpoints.Row> lateGroups) {}
+    record Status(
+            boolean isHealthy,
+            List<Problem> problems,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<Problem> summary,
+
+            List<GroupEndpoints.Row> lateGroups) {}
 
     /** One broker with its traffic; {@code hour} and {@code store} are null if it does not report them. */
     record BrokerPage(Broker summary, TrafficHistory.@Nullable Traffic hour, NodeReports.@Nullable Store store) {}
@@ -120,13 +130,14 @@ record OverviewEndpoints(
         return health.problems()
                 .thenCombineAsync(
                         lateGroups,
-                        (all, late) -> new Status(
-                                all.isEmpty(),
-                                all.stream()
-                                        .map(problem -> problem.shownTo(permissions::seesTopic))
-                                        .distinct()
-                                        .toList(),
-                                late),
+                        (all, late) -> {
+                            List<Problem> shown = all.stream()
+                                    .map(problem -> problem.shownTo(permissions::seesTopic))
+                                    .distinct()
+                                    .toList();
+                            List<Problem> summary = StoreOutage.summarize(shown);
+                            return new Status(all.isEmpty(), shown, summary.equals(shown) ? null : summary, late);
+                        },
                         permissions.executor());
     }
 

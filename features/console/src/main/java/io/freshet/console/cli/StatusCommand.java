@@ -104,7 +104,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private void printProblems(JsonNode status, String address) {
-        for (JsonNode problem : status.path("problems")) {
+        for (JsonNode problem : status.path(status.has("summary") ? "summary" : "problems")) {
             print.text(
                     "%s: %s.",
                     problem.path("level").asText().equals("bad") ? "ERROR" : "WARNING",

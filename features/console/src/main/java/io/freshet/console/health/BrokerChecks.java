@@ -12,9 +12,7 @@ import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.metadata.FreshetVersion;
-import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,6 @@ import org.apache.kafka.image.TopicImage;
 final class BrokerChecks {
     private static final long PROBE_TIMEOUT_MS = 5_000;
     private static final int MAX_LISTED_TOPICS = 5;
-    private static final Set<String> FAILURES = Set.of("unavailable", "throttled", "indeterminate", "denied");
 
     private final FeatureContext context;
     private final HealthChecks registered;
@@ -39,19 +36,14 @@ final class BrokerChecks {
     private final int id;
     private final MeterChecks meters;
     private final BusiestTopics busiest;
-    private volatile Sample sample = new Sample(Map.of(), Map.of(), 0, Set.of(), 0);
+    private final StoreErrors storeErrors;
+    private volatile Sample sample = new Sample(Set.of(), 0);
 
     /**
-     * @param failedShare of the worst type of store request since the previous sample
      * @param closed the partitions that this broker leads and has not opened
      * @param staysClosed how many of them were closed in the previous sample too
      */
-    private record Sample(
-            Map<String, Double> requests,
-            Map<String, Double> failures,
-            double failedShare,
-            Set<TopicPartition> closed,
-            long staysClosed) {}
+    private record Sample(Set<TopicPartition> closed, long staysClosed) {}
 
     BrokerChecks(FeatureContext context, BrokerStatus status) {
         this.context = context;
@@ -60,23 +52,18 @@ final class BrokerChecks {
         this.id = context.config().nodeId();
         this.meters = new MeterChecks(context.services().meters(), id);
         this.busiest = new BusiestTopics(context.topics().traffic()::all);
+        this.storeErrors = new StoreErrors(context.services().meters());
+    }
+
+    /** Must be called every {@link StoreErrors#SAMPLE_INTERVAL_MS}. */
+    void sampleStore() {
+        storeErrors.sample();
     }
 
     /** Must be called regularly, by one thread. */
     void sample() {
         meters.sample(context.services().clock().wallMs());
         busiest.sample();
-        Map<String, Double> requests = new HashMap<>();
-        Map<String, Double> failures = new HashMap<>();
-        for (Counter counter :
-                context.services().meters().find("freshet.objectstore.requests").counters()) {
-            String op = String.valueOf(counter.getId().getTag("op"));
-            double count = counter.count();
-            requests.merge(op, count, Double::sum);
-            if (FAILURES.contains(String.valueOf(counter.getId().getTag("outcome")))) {
-                failures.merge(op, count, Double::sum);
-            }
-        }
         Set<TopicPartition> closed = new HashSet<>();
         for (TopicImage topic : context.metadata().image().topics().topicsById().values()) {
             topic.partitions().forEach((index, partition) -> {
@@ -85,22 +72,8 @@ final class BrokerChecks {
                 }
             });
         }
-        Sample before = sample;
-        double share = 0;
-        for (String op : failures.keySet()) {
-            double failed = failures.getOrDefault(op, 0.0) - before.failures.getOrDefault(op, 0.0);
-            // A few failures are normal, and are a large share of an idle broker's requests.
-            if (failed >= 5) {
-                share = Math.max(
-                        share, failed / (requests.getOrDefault(op, 0.0) - before.requests.getOrDefault(op, 0.0)));
-            }
-        }
         sample = new Sample(
-                requests,
-                failures,
-                share,
-                closed,
-                closed.stream().filter(before.closed::contains).count());
+                closed, closed.stream().filter(sample.closed::contains).count());
     }
 
     private boolean isOpen(TopicPartition partition) {
@@ -137,7 +110,7 @@ final class BrokerChecks {
                     "Broker " + id + " leads " + last.staysClosed + " partitions that it has not opened",
                     "Search its log for \"Failed to open\", which gives the cause"));
         }
-        return storeProblem(last).thenApply(found -> {
+        return storeProblem().thenApply(found -> {
             found.ifPresent(problems::add);
             return problems;
         });
@@ -183,7 +156,7 @@ final class BrokerChecks {
     }
 
     /** An idle broker sends no requests that could fail, so this sends one. A node starts without a store, but not on a faulty one. */
-    private CompletableFuture<Optional<Problem>> storeProblem(Sample last) {
+    private CompletableFuture<Optional<Problem>> storeProblem() {
         boolean survivesOutage = failsOverWithoutStore();
         CompletableFuture<Optional<Problem>> finding = context.storage()
                 .store()
@@ -200,12 +173,12 @@ final class BrokerChecks {
                                         + " in the object store, so the store may have been emptied or unmounted",
                                 false);
                     }
-                    return last.failedShare > 0.1
-                            ? storeProblem(
-                                    "gets errors for " + Math.round(100 * last.failedShare)
+                    return storeErrors
+                            .worst()
+                            .flatMap(rate -> storeProblem(
+                                    "gets errors for " + Math.round(100 * rate.share())
                                             + "% of one type of object store request",
-                                    false)
-                            : Optional.empty();
+                                    survivesOutage && !rate.isDenied()));
                 });
         Cancellable timeout = context.services()
                 .scheduler()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console.health;
 
+import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.health.NodeReport;
 import io.freshet.broker.health.Problem;
@@ -70,12 +71,14 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                     problems.add(waiting(id, led.getOrDefault(id, 0)));
                 }
             } else if (isDown && led.containsKey(id)) {
-                problems.add(
-                        Problem.bad(
-                                "partitions_offline",
-                                id,
-                                "Broker " + id + " is down, and " + offline(led.get(id)),
-                                "Start the broker with its WAL volume. On the block WAL, only that volume has their most recent records. Other WALs are taken over automatically, and a blocked takeover is reported as a separate problem. If the broker's process hangs, kill it, because it holds the lock of its block WAL. See docs/operations/troubleshooting.md#what-each-failure-does"));
+                problems.add(Problem.bad(
+                        "partitions_offline",
+                        id,
+                        "Broker " + id + " is down, and " + offline(led.get(id)),
+                        offlineAdvice(metadata.manifests()
+                                .member(id)
+                                .map(member -> member.walLanes().contains(WalKeys.BLOCK))
+                                .orElse(false))));
             } else if (isDown && !awaiting.isEmpty()) {
                 problems.add(
                         Problem.note(
@@ -112,6 +115,13 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                     "Cancel a drain with bin/freshet broker drain ID --cancel, or start a broker"));
         }
         return problems;
+    }
+
+    private static String offlineAdvice(boolean hasBlockWal) {
+        return (hasBlockWal
+                        ? "Start the broker with its WAL volume. On the block WAL, only that volume has their most recent records. Other WALs are taken over automatically, and a blocked takeover is reported as a separate problem. If the broker's process hangs, kill it, because it holds the lock of its block WAL"
+                        : "Start the broker, and keep its disk. Other brokers take over its partitions automatically, and a blocked takeover is reported as a separate problem")
+                + ". See docs/operations/troubleshooting.md#what-each-failure-does";
     }
 
     private static Problem waiting(int id, int led) {

@@ -95,6 +95,7 @@ public final class ClusterHealth implements AutoCloseable {
         departures.listen();
         this.timers = List.of(
                 every(CHECK_INTERVAL_MS, this::watch),
+                every(StoreErrors.SAMPLE_INTERVAL_MS, broker::sampleStore),
                 every(STORE_INTERVAL_MS, this::storeEvents),
                 every(STORE_INTERVAL_MS, departures::announce));
     }

@@ -7,13 +7,16 @@ import java.util.regex.Pattern;
 
 /** What operators may do while the object store fails. One broker that must keep running decides for the whole cluster. */
 final class StoreAdvice {
-    private static final String CHECK = "store";
+    static final String CHECK = "store";
+
     private static final String TOLERATED = "tolerated";
-    private static final String FIX = "Check the store, this broker's access to it, and the errors in its log. ";
+    private static final String FIX = "Check the store, the access to it, and the errors in the broker logs. ";
+    private static final String DISKS = "Keep all disks, because they hold the records that are not uploaded";
     private static final String KEEP_RUNNING = FIX
             + "Do not stop a broker until the store works: its partitions could stay offline, and it may not start again. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair";
     private static final String KEEP_DISKS = FIX
-            + "Nodes still start, and partitions still fail over. Older records, and the groups and transactions of a stopped broker, may wait for the store. Keep all disks, because they hold the records that are not uploaded";
+            + "Nodes still start, and partitions still fail over. Older records, and the groups and transactions of a stopped broker, may wait for the store. "
+            + DISKS;
     private static final Pattern RESTART = Pattern.compile("\\brestart\\b", Pattern.CASE_INSENSITIVE);
 
     private StoreAdvice() {}
@@ -31,8 +34,12 @@ final class StoreAdvice {
                 : all;
     }
 
+    static String keepingDisks(String advice) {
+        return advice.endsWith(DISKS) ? advice : advice + ". " + DISKS;
+    }
+
     /** A broker does not start on a store that fails the fencing check. */
-    private static boolean forbidsStops(Problem problem) {
+    static boolean forbidsStops(Problem problem) {
         return problem.check().equals(CHECK)
                 ? !problem.cause().equals(TOLERATED)
                 : problem.cause().equals("fencing");
