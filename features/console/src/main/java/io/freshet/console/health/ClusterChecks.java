@@ -6,6 +6,7 @@ import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.health.NodeReport;
 import io.freshet.broker.health.Problem;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
@@ -33,7 +34,6 @@ import org.apache.kafka.metadata.BrokerRegistration;
 record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events, Clock clock) {
     private static final int FLAPPING_SESSIONS = 3;
     private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(15);
-    private static final long MAX_MIRROR_DELAY_MS = 10_000;
     private static final String REPLACE_VOTER = "docs/operations/restore.md#lost-node-disk";
 
     /**
@@ -242,20 +242,16 @@ record ClusterChecks(MetadataNode metadata, BrokerStatus status, EventLog events
                 "Start the voters that are not running, and check the network to the others. Without a leader, nothing fails over, and writes stop when a WAL is full, or at once on a block or express WAL");
     }
 
-    CompletableFuture<List<Problem>> mirror() {
+    CompletableFuture<List<Problem>> mirror(Scheduler scheduler) {
         if (FreshetVersion.of(metadata.image()) < FreshetVersion.SCALE) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return metadata.controller()
-                .submit(BrokerCommandTypes.MIRROR_DELAY, Done.DONE)
-                .thenApply(delayMs -> delayMs < MAX_MIRROR_DELAY_MS
-                        ? List.of()
-                        : List.of(Problem.bad(
-                                "mirror",
-                                "",
-                                "The metadata mirror has not been written for " + delayMs / 1000
-                                        + " s, so a restore or a backup would be incomplete",
-                                "Check the log of the quorum's leader, and its access to the object store")));
+        return new MirrorCheck(
+                        () -> metadata.controller().submit(BrokerCommandTypes.MIRROR_DELAY, Done.DONE),
+                        () -> events.newest(ClusterHealth.PROBLEM_KEY + MirrorCheck.KEY),
+                        clock,
+                        scheduler)
+                .problems();
     }
 
     /** An uneven number of partitions can be the right one for the load, so the balancer is asked, but only then. */

@@ -39,9 +39,10 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class ClusterHealth implements AutoCloseable {
+    static final String PROBLEM_KEY = "problem/";
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterHealth.class);
     private static final String REQUEST = "health";
-    private static final String PROBLEM_KEY = "problem/";
     private static final long CHECK_INTERVAL_MS = 15_000;
     private static final long STORE_INTERVAL_MS = 2_000;
     private static final long CONTROLLER_TIMEOUT_MS = 7_000;
@@ -156,7 +157,7 @@ public final class ClusterHealth implements AutoCloseable {
                                 cluster.racks(reports),
                                 context.services().clock().nanoTime()),
                         executor),
-                ofController(cluster.mirror()),
+                ofController(cluster.mirror(context.services().scheduler())),
                 ofController(cluster.balance(led)),
                 context.cluster()
                         .peers()
