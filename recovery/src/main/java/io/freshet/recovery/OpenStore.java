@@ -28,9 +28,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A blocking client of an object store, for tools. Thread-safe. */
 public final class OpenStore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenStore.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     static final int KEYS_PER_PAGE = 1000;
 
@@ -55,11 +58,12 @@ public final class OpenStore implements AutoCloseable {
     static OpenStore open(String uri, Duration timeout) {
         Threads.SchedulerThread scheduler = Threads.scheduler("freshet-storage-tool");
         try {
-            return new OpenStore(
-                    scheduler,
+            SilenceWatch store = new SilenceWatch(
                     ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure()),
-                    timeout,
-                    ObjectStores.address(uri).location());
+                    LOG::warn);
+            scheduler.scheduleRepeatedly(1_000, store::tick);
+            return new OpenStore(
+                    scheduler, store, timeout, ObjectStores.address(uri).location());
         } catch (RuntimeException e) {
             scheduler.close();
             throw e;
@@ -173,7 +177,7 @@ public final class OpenStore implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     store.describe() + " did not respond within " + timeout.toSeconds()
-                            + " s; check that the object store is reachable",
+                            + " s; check its endpoint and the network from this machine, and retry when the object store is available",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

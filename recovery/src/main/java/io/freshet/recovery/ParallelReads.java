@@ -12,9 +12,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Does the same for many things on a few threads, and hands the results over in order. Used by one thread. */
 public final class ParallelReads implements AutoCloseable {
@@ -32,24 +33,19 @@ public final class ParallelReads implements AutoCloseable {
     /** At most twice as many results as there are threads wait at a time. A failure leaves no work in progress. */
     public <T, R> void forEach(List<T> things, Function<T, R> work, Consumer<R> sink) {
         Deque<Future<R>> running = new ArrayDeque<>();
-        AtomicBoolean hasFailed = new AtomicBoolean();
+        AtomicReference<RuntimeException> failure = new AtomicReference<>();
         try {
             for (T thing : things) {
                 if (running.size() >= 2 * threads) {
                     sink.accept(await(running.removeFirst()));
                 }
-                running.add(pool.submit(() -> {
-                    if (hasFailed.get()) {
-                        throw new CancellationException();
-                    }
-                    return work.apply(thing);
-                }));
+                running.add(pool.submit(() -> unlessFailed(failure, () -> work.apply(thing))));
             }
             while (!running.isEmpty()) {
                 sink.accept(await(running.removeFirst()));
             }
         } catch (RuntimeException e) {
-            hasFailed.set(true);
+            failure.compareAndSet(null, new CancellationException());
             for (Future<R> other : running) {
                 try {
                     await(other);
@@ -57,6 +53,20 @@ public final class ParallelReads implements AutoCloseable {
                     // Only the first failure is reported.
                 }
             }
+            throw e;
+        }
+    }
+
+    /** The worker records its own failure, or it would begin the next read, and wait for a hanging store a second time. */
+    private static <R> R unlessFailed(AtomicReference<RuntimeException> failure, Supplier<R> work) {
+        RuntimeException earlier = failure.get();
+        if (earlier != null) {
+            throw earlier;
+        }
+        try {
+            return work.get();
+        } catch (RuntimeException e) {
+            failure.compareAndSet(null, e);
             throw e;
         }
     }
