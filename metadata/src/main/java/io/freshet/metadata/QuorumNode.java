@@ -11,7 +11,6 @@ import io.freshet.metadata.control.CommandInputs;
 import io.freshet.metadata.control.CommandQueue;
 import io.freshet.metadata.control.ControllerMaintenance;
 import io.freshet.metadata.control.Policies;
-import io.freshet.metadata.control.StreamRemovals;
 import io.freshet.metadata.follow.ManifestFollower;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.mirror.CommitPath;
@@ -22,11 +21,9 @@ import io.freshet.metadata.remote.CommandService;
 import io.freshet.metadata.remote.RoutedController;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ClusterState.FrozenState;
-import io.freshet.metadata.state.ManifestCoverage;
 import io.freshet.metadata.state.ManifestStore;
 import io.freshet.metadata.undo.UndoState;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,8 +78,7 @@ public final class QuorumNode implements MetadataNode {
     private final FreshetVersion.Range versions;
     private final Map<String, ?> staticConfig;
     private final CommitPath path;
-    private final MirrorBarrier barrier;
-    private final BriefWaits briefWaits;
+    private final MirrorWaits mirrorWaits;
     private final ClusterController controller;
     private final SnapshotSchedule snapshots;
     private final Counter revokedSessions;
@@ -92,7 +88,6 @@ public final class QuorumNode implements MetadataNode {
     private final OffsetWaiters waiting = new OffsetWaiters();
     private final List<ApiMessageAndVersion> bootstrap = new ArrayList<>();
     private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
-    private volatile boolean usesReplicatedWal;
     private volatile boolean isClosed;
 
     /** A node that {@link #start} sets going; for those who bring their own log and threads, see {@link MetadataNodes}. */
@@ -124,11 +119,8 @@ public final class QuorumNode implements MetadataNode {
                 path::audit);
         this.routed = parts.routing.map(routing -> new RoutedController(new LocalCommandHost(), routing));
         ClusterController direct = routed.isPresent() ? routed.get() : local;
-        this.barrier = new MirrorBarrier(direct, threads.ticks());
-        this.briefWaits = new BriefWaits(threads.ticks());
-        this.controller = awaitsMirror
-                ? new MirroredCommands(direct, state.manifests(), this::mirrored, briefWaits, () -> usesReplicatedWal)
-                : direct;
+        this.mirrorWaits = new MirrorWaits(direct, state, this::isActiveController, threads.ticks());
+        this.controller = awaitsMirror ? mirrorWaits.commands() : direct;
         this.service = new CommandService(new LocalCommandHost(), registry);
         this.follower = parts.following
                 .filter(settings -> state.coverage() != null)
@@ -136,32 +128,7 @@ public final class QuorumNode implements MetadataNode {
                         state, log.nodeId(), direct, this::onMetadataThread, parts.inputs.clock(), settings));
         this.snapshots = new SnapshotSchedule(log, state, path, threads, parts.snapshotAfterBytes, registry);
         this.revokedSessions = registry.counter("freshet.metadata.sessions.revoked");
-        Gauge.builder("freshet.metadata.applied.offset", state, ClusterState::appliedOffset)
-                .register(registry);
-        Gauge.builder("freshet.metadata.store.memory.bytes", store, ManifestStore::memoryBytes)
-                .register(registry);
-        ManifestCoverage coverage = store.coverage();
-        if (coverage != null) {
-            Gauge.builder("freshet.metadata.manifests.kept", coverage, ManifestCoverage::keptCount)
-                    .register(registry);
-        } else {
-            Gauge.builder(
-                            "freshet.compaction.objects",
-                            store,
-                            whole -> whole.objectTotals().count())
-                    .register(registry);
-            Gauge.builder(
-                            "freshet.compaction.objects.bytes",
-                            store,
-                            whole -> whole.objectTotals().sizeBytes())
-                    .register(registry);
-            Gauge.builder("freshet.metadata.segments", store, ManifestStore::segmentCount)
-                    .register(registry);
-            Gauge.builder("freshet.metadata.deletion.segments", local.removals(), StreamRemovals::pendingSegments)
-                    .register(registry);
-        }
-        Gauge.builder("freshet.metadata.partitions", state, QuorumNode::partitionCount)
-                .register(registry);
+        NodeGauges.register(registry, state, store, local);
     }
 
     /**
@@ -187,12 +154,6 @@ public final class QuorumNode implements MetadataNode {
             Function<MirrorHost, CommitPath> path,
             Optional<CommandRouting> routing,
             Optional<ManifestFollower.Settings> following) {}
-
-    private static double partitionCount(ClusterState state) {
-        return state.image().topics().topicsById().values().stream()
-                .mapToInt(topic -> topic.partitions().size())
-                .sum();
-    }
 
     /** Begins to take part; call it once. */
     public void start() {
@@ -270,22 +231,19 @@ public final class QuorumNode implements MetadataNode {
         return controller;
     }
 
-    /** Below the feature level, the leader may be of a version that does not know the command, unless it is this node. */
     @Override
     public CompletableFuture<Void> mirrored() {
-        return FreshetVersion.of(state.image()) >= FreshetVersion.QUORUM_MIRROR || isActiveController()
-                ? barrier.await(state.appliedOffset() + 1)
-                : CompletableFuture.completedFuture(null);
+        return mirrorWaits.mirrored();
     }
 
     @Override
     public CompletableFuture<Void> mirroredBriefly() {
-        return briefWaits.limit(mirrored());
+        return mirrorWaits.mirroredBriefly();
     }
 
     /** Declares that the replicated WAL is the default of this node's broker, whose start then waits only briefly for the mirror. */
     public void useReplicatedWal() {
-        usesReplicatedWal = true;
+        mirrorWaits.useReplicatedWal();
     }
 
     @Override
@@ -505,7 +463,7 @@ public final class QuorumNode implements MetadataNode {
         }
         ready.completeExceptionally(error);
         path.close();
-        barrier.close();
+        mirrorWaits.close();
         commands.close();
         waiting.failAll(stopping());
         follower.ifPresent(ManifestFollower::close);
@@ -604,7 +562,7 @@ public final class QuorumNode implements MetadataNode {
         log.close();
         threads.stopMetadata();
         path.close();
-        barrier.close();
+        mirrorWaits.close();
         commands.close();
         waiting.failAll(stopping());
         follower.ifPresent(ManifestFollower::close);

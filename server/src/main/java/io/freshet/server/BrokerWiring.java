@@ -10,20 +10,16 @@ import io.freshet.broker.authentication.ScramUsers;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.GuardPlugins;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.BrokerStatus;
 import io.freshet.broker.feature.ClientRouting;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.feature.SharedServices;
 import io.freshet.broker.health.HealthChecks;
-import io.freshet.broker.health.Problem;
 import io.freshet.broker.http.LoginEndpoint;
 import io.freshet.broker.http.TokenEndpoint;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.load.LoadReporter;
 import io.freshet.broker.membership.AllPartitionsServed;
-import io.freshet.broker.membership.Lease;
-import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.metrics.RequestTimeSeries;
 import io.freshet.broker.partition.Ownership;
@@ -32,16 +28,13 @@ import io.freshet.broker.peers.PeerRequestRouter;
 import io.freshet.broker.quota.ConnectionQuotas;
 import io.freshet.broker.undo.UndoService;
 import io.freshet.common.runtime.OpenedParts;
-import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.StoreMark;
 import io.freshet.http.ConsoleServer;
 import io.freshet.metadata.DefaultWal;
-import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MetadataNodes;
 import io.freshet.metadata.QuorumNode;
-import io.freshet.metadata.RegistryView;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.balance.LoadReport;
 import io.freshet.metadata.mirror.MirrorSettings;
@@ -57,14 +50,11 @@ import io.freshet.server.damage.TopicRestoreRoutes;
 import io.freshet.server.health.FailoverWarning;
 import io.freshet.server.health.FencingHealth;
 import io.freshet.server.health.LeaseHealth;
-import io.freshet.server.health.QuorumWatch;
 import io.freshet.server.health.ReplicaDeparture;
 import io.freshet.server.health.ReplicaWarning;
-import io.freshet.server.health.StorageHealth;
 import io.freshet.server.health.StoreReachability;
 import io.freshet.server.inspect.BalanceQueries;
 import io.freshet.server.inspect.StorageQueries;
-import io.freshet.server.inspect.StorageResponses;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.lifecycle.Incarnations;
 import io.freshet.server.lifecycle.LastUpload;
@@ -72,9 +62,7 @@ import io.freshet.server.lifecycle.NodeRuntime;
 import io.freshet.server.lifecycle.Readiness;
 import io.freshet.server.quorum.NodeCheckpoints;
 import io.freshet.server.quorum.QuorumMetadata;
-import io.freshet.server.quorum.QuorumReads;
 import io.freshet.server.quorum.QuorumWalRegistry;
-import io.freshet.server.quorum.ReplicaCheck;
 import io.freshet.server.wal.BlockWalReporter;
 import io.freshet.server.wal.BlockWalStart;
 import io.freshet.server.wal.LaneNames;
@@ -83,19 +71,13 @@ import io.freshet.server.wal.WalDevices;
 import io.freshet.server.wal.WalSelection;
 import io.freshet.storage.StreamStorage;
 import io.freshet.storage.checkpoint.CheckpointNodes;
-import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.express.WalStoreOwner;
-import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
@@ -108,7 +90,6 @@ import org.slf4j.LoggerFactory;
  */
 final class BrokerWiring {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerWiring.class);
-    private static final int MAX_QUEUED_STORAGE_REQUESTS = 64;
     private static final String RECOVERING = "recovering the write-ahead log";
 
     /** Includes the default WAL of the cluster once the metadata is loaded. */
@@ -213,7 +194,8 @@ final class BrokerWiring {
             quorum.staging.store().suspect(objectId);
         });
         runtime.health().add(wal::problemsOfStart);
-        StorageQueries inspection = serveInspection(quorum, wal, http);
+        StorageQueries inspection =
+                new InspectionWiring(config, runtime, quorum.node).serve(quorum.walStores, wal, http, opened);
         StreamStorage streams = recoverStorage(quorum, manifests, registration, wal, blockWal);
         opened.add("reports of late uploads", CoordinatorHistory.watch(config, runtime, streams, notes::late)::cancel);
 
@@ -238,8 +220,8 @@ final class BrokerWiring {
 
         KafkaServer network = acceptClients(quorum, registration, listeners, kafka, http);
         jmx.addNetwork(network);
-        LeaseHealth lease = extendLease(
-                quorum, registration.membership.lease(), context.topics().partitions(), wal);
+        LeaseHealth lease = new LeaseWiring(config, runtime, quorum.wiring)
+                .extend(registration.membership.lease(), context.topics().partitions(), wal, opened);
         new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         FailoverWarning failover = new FailoverWarning(config, quorum.node);
         ReplicaWarning replicaWarning =
@@ -270,7 +252,8 @@ final class BrokerWiring {
         watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
         failover.logWhenItApplies();
         http.complete();
-        addChecks(nodeCheck, lease, streams, wal, quorum);
+        new HealthWiring(config, runtime.health(), endOfService)
+                .addChecks(nodeCheck, lease, streams, wal, quorum.storeStart, quorum.fencing);
         readiness.ready();
         return new Wired(
                 quorum.node,
@@ -484,38 +467,6 @@ final class BrokerWiring {
                 shared);
     }
 
-    private StorageQueries serveInspection(Quorum quorum, WalWiring wal, HttpWiring http) {
-        QuorumNode node = quorum.node;
-        ExecutorService thread = Threads.pool("freshet-storage-pages", 1, MAX_QUEUED_STORAGE_REQUESTS);
-        opened.add("storage inspection", () -> Threads.stop(thread, Duration.ofSeconds(5)));
-        StorageQueries queries = new StorageQueries(
-                new StorageQueries.Parts(
-                        node,
-                        new QuorumReads(node),
-                        wal::acknowledgedEndSlot,
-                        new ReplicaCheck(
-                                quorum.walStores.replicas(),
-                                new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)))::run),
-                () -> storageOverview(node),
-                thread);
-        queries.addTo(http.routes());
-        return queries;
-    }
-
-    private StorageResponses.Overview storageOverview(QuorumNode node) {
-        try (RegistryView registry = node.registry()) {
-            return new StorageResponses.Overview(
-                    MetadataFormat.clusterId(config.metadataDirectory()),
-                    config.nodeId(),
-                    config.storageUri(),
-                    config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
-                    config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
-                    runtime.clock().wallMs(),
-                    registry.revision(),
-                    node.catalog().stagedObjects().size());
-        }
-    }
-
     private KafkaServer acceptClients(
             Quorum quorum, Registration registration, BrokerListeners listeners, KafkaWiring kafka, HttpWiring http) {
         Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
@@ -531,27 +482,6 @@ final class BrokerWiring {
         return network;
     }
 
-    private LeaseHealth extendLease(Quorum quorum, Lease lease, Partitions partitions, WalWiring wal) {
-        long maxMs = config.kafka().getLong(FreshetKeys.BROKER_LEASE_EXTENSION_MAX_MS);
-        Consumer<LeaseExtension.Wal> extendBy = checks -> opened.add(
-                "lease extension",
-                LeaseExtension.start(lease, checks, maxMs, runtime.clock(), quorum.wiring.heartbeats()));
-        S3Wal replicated = config.wal().isReplicated() ? wal.expressWal() : null;
-        if (replicated != null) {
-            // Replicas can fail together with the quorum, while the object store still works.
-            lease.allowPrefixReads(maxMs);
-            extendBy.accept(replicated::checkFence);
-        }
-        S3Wal s3 = wal.s3Wal();
-        if (s3 != null && config.wal().runs(WalKeys.S3)) {
-            // A failover of the replicated WAL must not depend on a fence in an S3 WAL that was never used.
-            extendBy.accept((atNs, atWallMs) -> replicated != null && s3.endLsn() == 0
-                    ? CompletableFuture.completedFuture(false)
-                    : s3.checkFence(atNs, atWallMs));
-        }
-        return new LeaseHealth(lease, partitions::open, QuorumWatch.electionTime(config));
-    }
-
     private void watchLaneChanges(
             Quorum quorum, Registration registration, Partitions partitions, BlockWalReporter notes) {
         var watching = new LaneSettlement(
@@ -565,21 +495,5 @@ final class BrokerWiring {
         endOfService.watchRegistration(quorum.node, new Ownership(config.nodeId(), registration.brokerEpoch));
         var watching = endOfService.watchWal(wal::failure, runtime.scheduler());
         opened.add("WAL monitor", watching::cancel);
-    }
-
-    private void addChecks(
-            HealthChecks.Check node, LeaseHealth lease, StreamStorage streams, WalWiring wal, Quorum quorum) {
-        HealthChecks health = runtime.health();
-        health.addOverriding(endOfService::problems);
-        health.add(() -> lease.isServingWithoutQuorum() ? List.of() : node.problems());
-        health.add(lease::problems);
-        health.add(new StorageHealth(streams, lease, config.wal(), quorum.storeStart::obstacle)::problems);
-        health.add(wal::problems);
-        health.add(quorum.fencing::problems);
-        config.wal()
-                .uris()
-                .sharedZoneWarning()
-                .ifPresent(what -> health.add(
-                        () -> List.of(Problem.warning("zones", what, "See docs/get-started/choosing-a-wal.md"))));
     }
 }

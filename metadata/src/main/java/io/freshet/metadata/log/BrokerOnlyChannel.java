@@ -4,7 +4,6 @@ package io.freshet.metadata.log;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchSnapshotRequestData;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.raft.NetworkChannel;
@@ -16,24 +15,17 @@ import org.apache.kafka.raft.RaftResponse;
  * Earlier releases ignore the field and send everything. Safe for use by many threads.
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-public final class BrokerOnlyChannel implements NetworkChannel {
+public final class BrokerOnlyChannel extends ForwardingChannel {
     /** Far above Kafka's own tags. */
     private static final int TAG = 20_001;
 
-    private final NetworkChannel owned;
-
     public BrokerOnlyChannel(NetworkChannel owned) {
-        this.owned = owned;
+        super(owned);
     }
 
     /** Whether a broker-only node sent this request. */
     static boolean isMarked(ApiMessage request) {
         return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
     }
 
     @Override
@@ -43,15 +35,5 @@ public final class BrokerOnlyChannel implements NetworkChannel {
             data.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
         }
         return owned.send(request);
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }

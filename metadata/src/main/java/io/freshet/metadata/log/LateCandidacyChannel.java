@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.message.VoteResponseData;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
@@ -17,11 +16,10 @@ import org.apache.kafka.raft.RaftResponse;
  * rejections. That ends after a few seconds in each epoch, because this node may be the only one whose log is long enough. Thread-safe.
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-final class LateCandidacyChannel implements NetworkChannel {
+final class LateCandidacyChannel extends ForwardingChannel {
     /** Enough for the other voters' fetch timeouts and a split vote. */
     private static final long DELAY_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final NetworkChannel owned;
     private final Clock clock;
     private final BooleanSupplier isUnfit;
     private int delayedEpoch = -1;
@@ -29,7 +27,7 @@ final class LateCandidacyChannel implements NetworkChannel {
 
     /** @param isUnfit called on Raft's thread */
     LateCandidacyChannel(NetworkChannel owned, Clock clock, BooleanSupplier isUnfit) {
-        this.owned = owned;
+        super(owned);
         this.clock = clock;
         this.isUnfit = isUnfit;
     }
@@ -61,20 +59,5 @@ final class LateCandidacyChannel implements NetworkChannel {
             delayedSinceNs = clock.nanoTime();
         }
         return clock.nanoTime() - delayedSinceNs >= DELAY_NS;
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }

@@ -12,7 +12,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.raft.NetworkChannel;
@@ -24,8 +23,7 @@ import org.apache.kafka.raft.RaftResponse;
  * continuously, so this shows how long the previous leader has been silent when a new one is elected. Thread-safe.
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-final class LeaderContactChannel implements NetworkChannel {
-    private final NetworkChannel owned;
+final class LeaderContactChannel extends ForwardingChannel {
     private final Clock clock;
     private final LeaderLoss loss;
     private final Map<Integer, Node> places = new ConcurrentHashMap<>();
@@ -35,7 +33,7 @@ final class LeaderContactChannel implements NetworkChannel {
     private volatile long leaderHighWatermark = Long.MAX_VALUE;
 
     LeaderContactChannel(NetworkChannel owned, Clock clock, LeaderLoss loss) {
-        this.owned = owned;
+        super(owned);
         this.clock = clock;
         this.loss = loss;
     }
@@ -62,11 +60,6 @@ final class LeaderContactChannel implements NetworkChannel {
     /** Where Raft has last sent something for this node; empty if it never did, or did not know yet whose address that is. */
     Optional<Node> place(int nodeId) {
         return Optional.ofNullable(places.get(nodeId));
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
     }
 
     @Override
@@ -126,15 +119,5 @@ final class LeaderContactChannel implements NetworkChannel {
                     .anyMatch(partition -> partition.errorCode() == Errors.NONE.code());
         }
         return false;
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }

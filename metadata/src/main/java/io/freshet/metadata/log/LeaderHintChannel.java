@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftRequest;
@@ -22,13 +21,12 @@ import org.jspecify.annotations.Nullable;
  * request timeout and then try a random configured address, which may be the same node again. Thread-safe.
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-final class LeaderHintChannel implements NetworkChannel {
-    private final NetworkChannel owned;
+final class LeaderHintChannel extends ForwardingChannel {
     private final Set<Fetch> waiting = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Named newest;
 
     LeaderHintChannel(NetworkChannel owned) {
-        this.owned = owned;
+        super(owned);
     }
 
     private record Named(Node leader, int epoch) {}
@@ -109,20 +107,5 @@ final class LeaderHintChannel implements NetworkChannel {
                         .setHost(named.leader.host())
                         .setPort(named.leader.port()));
         return response;
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }

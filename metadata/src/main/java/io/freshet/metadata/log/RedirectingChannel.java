@@ -4,19 +4,17 @@ package io.freshet.metadata.log;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 
 /** A channel that replaces the destinations of requests. Responses have the original destination as their source. Thread-safe. */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-final class RedirectingChannel implements NetworkChannel {
-    private final NetworkChannel owned;
+final class RedirectingChannel extends ForwardingChannel {
     private final UnaryOperator<Node> destinations;
 
     RedirectingChannel(NetworkChannel owned, UnaryOperator<Node> destinations) {
-        this.owned = owned;
+        super(owned);
         this.destinations = destinations;
     }
 
@@ -30,20 +28,5 @@ final class RedirectingChannel implements NetworkChannel {
         return owned.send(new RaftRequest.Outbound(
                         request.correlationId(), request.data(), actual, request.createdTimeMs()))
                 .thenApply(response -> new RaftResponse.Inbound(response.correlationId(), response.data(), original));
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }

@@ -8,7 +8,6 @@ import org.apache.kafka.common.message.BeginQuorumEpochResponseData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData;
 import org.apache.kafka.common.message.UpdateRaftVoterResponseData;
 import org.apache.kafka.common.message.VotersRecord;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.raft.Endpoints;
@@ -27,21 +26,15 @@ import org.apache.kafka.raft.RaftResponse;
  * </ul>
  */
 @SuppressWarnings("try") // close() may throw what the interface lets it
-final class VoterChangeChannel implements NetworkChannel {
-    private final NetworkChannel owned;
+final class VoterChangeChannel extends ForwardingChannel {
     private final Endpoints ownPlace;
     private final IntPredicate isVoter;
 
     /** @param isVoter whether the last voters in the log have a node; asked on Raft's thread */
     VoterChangeChannel(NetworkChannel owned, Endpoints ownPlace, IntPredicate isVoter) {
-        this.owned = owned;
+        super(owned);
         this.ownPlace = ownPlace;
         this.isVoter = isVoter;
-    }
-
-    @Override
-    public int newCorrelationId() {
-        return owned.newCorrelationId();
     }
 
     @Override
@@ -96,15 +89,5 @@ final class VoterChangeChannel implements NetworkChannel {
         public short errorCode() {
             return isVoter.test(voterId) ? super.errorCode() : Errors.BROKER_NOT_AVAILABLE.code();
         }
-    }
-
-    @Override
-    public ListenerName listenerName() {
-        return owned.listenerName();
-    }
-
-    @Override
-    public void close() throws Exception {
-        owned.close();
     }
 }
