@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -262,10 +264,19 @@ class ClusterHealthIT {
                                     "Keep all disks")
                             .doesNotContain("Do not stop a broker"));
 
+            int leader =
+                    cluster.admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+            BrokerServer survivor = cluster.server(leader % 3 + 1);
+            await().atMost(TIMEOUT).until(() -> get(survivor, "/api/events").contains("mirror has not been written"));
+            long before = mirrorAgeSeconds(survivor);
+            cluster.stop(leader);
+            await().atMost(TIMEOUT).until(() -> get(survivor, "/api/status").contains("\"check\":\"voter\""));
+            assertThat(mirrorAgeSeconds(survivor)).isGreaterThan(before);
+
             proxy.heal();
             await().atMost(TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(get(cluster.server(1), "/api/status")).doesNotContain("Keep all disks"));
+                    .untilAsserted(() -> assertThat(get(survivor, "/api/status"))
+                            .doesNotContain("Keep all disks", "mirror has not been written"));
         }
     }
 
@@ -323,6 +334,14 @@ class ClusterHealthIT {
         settings.put("balance.enabled", "false");
         settings.put("broker.session.timeout.ms", "6000");
         return settings;
+    }
+
+    private long mirrorAgeSeconds(BrokerServer server) throws Exception {
+        String status = get(server, "/api/status");
+        Matcher age =
+                Pattern.compile("mirror has not been written for (\\d+) s").matcher(status);
+        assertThat(age.find()).as(status).isTrue();
+        return Long.parseLong(age.group(1));
     }
 
     private String get(BrokerServer server, String path) throws Exception {
