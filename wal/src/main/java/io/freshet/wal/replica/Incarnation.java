@@ -145,7 +145,7 @@ final class Incarnation {
         if (location == null) {
             throw new FreshetException(ErrorKind.MISSING, "The slot does not exist");
         }
-        return location.read();
+        return files.read(location);
     }
 
     Map<Replica.Key, Long> firstSlots() {

@@ -11,11 +11,19 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A directory, which is created with its first file. Writes go through the page cache, from which a takeover then reads. */
-public record ReplicaDirectory(Path path) implements ReplicaDisk {
+/** A directory, which is created with its first file. Reads use the page cache, so a takeover benefits from read-ahead. */
+public final class ReplicaDirectory implements ReplicaDisk {
     /** The JDK copies each read through a direct buffer of its size, and keeps that buffer. */
     private static final int MAX_READ_BYTES = 1 << 20;
+
+    private final Path path;
+    private final DirectWriter directWriter = new DirectWriter();
+
+    public ReplicaDirectory(Path path) {
+        this.path = path;
+    }
 
     @Override
     public List<String> list() throws IOException {
@@ -36,7 +44,7 @@ public record ReplicaDirectory(Path path) implements ReplicaDisk {
             Files.createFile(path.resolve(name));
             sync(path);
         }
-        return new OpenFile(FileChannel.open(path.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return new OpenFile(path.resolve(name));
     }
 
     private static void create(Path directory) throws IOException {
@@ -75,7 +83,16 @@ public record ReplicaDirectory(Path path) implements ReplicaDisk {
         return path.toString();
     }
 
-    private record OpenFile(FileChannel channel) implements File {
+    private final class OpenFile implements File {
+        private final Path file;
+        private final FileChannel channel;
+        private @Nullable FileChannel direct;
+
+        OpenFile(Path file) throws IOException {
+            this.file = file;
+            this.channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        }
+
         @Override
         public long sizeBytes() throws IOException {
             return channel.size();
@@ -102,13 +119,27 @@ public record ReplicaDirectory(Path path) implements ReplicaDisk {
         }
 
         @Override
+        public void writeUncached(long position, List<ByteBuffer> parts) throws IOException {
+            direct = direct == null ? directWriter.open(file) : direct;
+            if (direct == null) {
+                write(position, parts);
+            } else {
+                directWriter.write(direct, position, parts);
+            }
+        }
+
+        @Override
         public void sync() throws IOException {
             channel.force(false);
         }
 
         @Override
         public void close() throws IOException {
-            channel.close();
+            try (channel) {
+                if (direct != null) {
+                    direct.close();
+                }
+            }
         }
     }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 
 /** The files of a replica. {@code toString} returns their location. Blocks; used by one thread at a time. */
 public interface ReplicaDisk {
+    int BLOCK_BYTES = 4096;
+
     List<String> list() throws IOException;
 
     boolean exists(String name);
@@ -32,6 +34,11 @@ public interface ReplicaDisk {
 
         /** Consumes {@code parts}. A power loss before {@link #sync} can discard any of them. */
         void write(long position, List<ByteBuffer> parts) throws IOException;
+
+        /** As {@link #write}, for whole blocks that nobody is expected to read. */
+        default void writeUncached(long position, List<ByteBuffer> parts) throws IOException {
+            write(position, parts);
+        }
 
         void sync() throws IOException;
     }

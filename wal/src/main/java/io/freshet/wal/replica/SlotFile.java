@@ -24,7 +24,7 @@ final class SlotFile {
     private static final int HEADER_BYTES = 44;
     private static final int SLOT_ALIGNMENT = 64;
     /** A group shares no block with an earlier one, which a torn write could damage. */
-    private static final int GROUP_ALIGNMENT = 4096;
+    private static final int GROUP_ALIGNMENT = ReplicaDisk.BLOCK_BYTES;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(GROUP_ALIGNMENT);
 
@@ -83,8 +83,12 @@ final class SlotFile {
         return endPosition;
     }
 
-    /** Visits the slots once they are durable. After a failure, the file must only be read. */
-    void append(List<Slot> group, Visitor visitor) throws IOException {
+    /**
+     * Visits the slots once they are durable. After a failure, the file must only be read.
+     *
+     * @param expectsReads whether the slots should stay in the page cache
+     */
+    void append(List<Slot> group, boolean expectsReads, Visitor visitor) throws IOException {
         List<ByteBuffer> parts = new ArrayList<>();
         int[] positions = new int[group.size()];
         int position = endPosition;
@@ -97,7 +101,11 @@ final class SlotFile {
             position = positions[i] + slot.sizeBytes;
         }
         position = pad(parts, position, align(Math.max(position, endPosition + 1), GROUP_ALIGNMENT));
-        file.write(endPosition, parts);
+        if (expectsReads) {
+            file.write(endPosition, parts);
+        } else {
+            file.writeUncached(endPosition, parts);
+        }
         file.sync();
         endPosition = position;
         slotCount += positions.length;

@@ -2,6 +2,7 @@
 package io.freshet.wal.replica;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ final class SlotFiles {
     private static final long RESERVED_BYTES = 256L << 20;
 
     private static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long READERS_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LocalReplica.Parts parts;
     private final String mark;
@@ -37,6 +39,7 @@ final class SlotFiles {
     private final Queue<String> garbage = new ArrayDeque<>();
 
     private @Nullable SlotFile active;
+    private long readAtNs;
 
     private static final class Usage {
         private int neededSlots;
@@ -47,6 +50,7 @@ final class SlotFiles {
         this.parts = parts;
         this.mark = mark;
         this.history = new DiskHistory(parts.disk(), mark, () -> slotCounts(usage -> usage.neededSlots > 0));
+        this.readAtNs = parts.clock().nanoTime() - READERS_NS;
     }
 
     DiskHistory history() {
@@ -90,7 +94,7 @@ final class SlotFiles {
         if (file == null || file.endPosition() >= parts.fileBytes()) {
             file = next(mark);
         }
-        file.append(group, visitor);
+        file.append(group, parts.clock().nanoTime() - readAtNs < READERS_NS, visitor);
         active = file;
         if (!group.isEmpty()) {
             history.slotsAdded();
@@ -102,8 +106,14 @@ final class SlotFiles {
         if (slotMark.equals(mark)) {
             append(List.of(slot), visitor);
         } else {
-            next(slotMark).append(List.of(slot), visitor);
+            next(slotMark).append(List.of(slot), true, visitor);
         }
+    }
+
+    /** Zone readers read each slot just after it was written, so the next slots stay in the page cache. */
+    ByteBuffer read(SlotFile.Location location) throws IOException {
+        readAtNs = parts.clock().nanoTime();
+        return location.read();
     }
 
     /** Reuses the newest free file, so that surplus files expire. */

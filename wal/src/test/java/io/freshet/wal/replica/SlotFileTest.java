@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ class SlotFileTest {
             for (byte body : group.getBytes(StandardCharsets.UTF_8)) {
                 slots.add(new SlotFile.Slot(WAL, number++, List.of(ByteBuffer.wrap(new byte[] {body})), 1));
             }
-            file.append(slots, (wal, slot, location) -> {});
+            file.append(slots, false, (wal, slot, location) -> {});
         }
         file.close();
     }
@@ -50,6 +51,29 @@ class SlotFileTest {
         }
         file.close();
         assertThat(found).hasToString(bodies);
+    }
+
+    /** The sizes end before, at and after a block, and the direct writer's buffer. */
+    @ParameterizedTest
+    @CsvSource({"4051", "4052", "4053", "2097108", "2097109", "9000000"})
+    void readsSeeEachWriteWhetherItUsedThePageCacheOrNot(int sizeBytes) throws IOException {
+        Random random = new Random(sizeBytes);
+        for (int use = 0; use < 2; use++) {
+            SlotFile file = new SlotFile(new ReplicaDirectory(directory), WAL.mark(), SALT);
+            for (int number = 0; number < 3; number++) {
+                byte[] body = new byte[sizeBytes];
+                random.nextBytes(body);
+                List<ByteBuffer> parts = List.of(ByteBuffer.wrap(body, 0, 7), ByteBuffer.wrap(body, 7, sizeBytes - 7));
+                List<SlotFile.Location> locations = new ArrayList<>();
+                file.append(
+                        List.of(new SlotFile.Slot(WAL, number, parts, sizeBytes)),
+                        (use + number) % 2 == 0,
+                        (wal, slot, location) -> locations.add(location));
+                assertThat(locations.get(0).read().mismatch(ByteBuffer.wrap(body)))
+                        .isEqualTo(-1);
+            }
+            file.close();
+        }
     }
 
     @Test
