@@ -93,7 +93,9 @@ final class ReplicaWatch extends StoreWatch {
         return replicas.call(nodeId, Replica::status)
                 .thenApplyAsync(
                         status -> {
-                            statuses.put(store.index, status);
+                            if (placed(store).nodeId() == nodeId) {
+                                statuses.put(store.index, status);
+                            }
                             choice.learn(nodeId, status);
                             return Optional.of(status.mark());
                         },

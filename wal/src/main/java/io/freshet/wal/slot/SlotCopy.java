@@ -26,6 +26,7 @@ final class SlotCopy {
     private int failures;
     private long tookNs;
     private int storedUnder = SlotTarget.NOT_ADMITTED;
+    private int sentUnder = SlotTarget.NOT_ADMITTED;
     private boolean isReading;
     private boolean isRetryScheduled;
     private boolean isBacklog;
@@ -44,9 +45,10 @@ final class SlotCopy {
         }
     }
 
-    /** Puts the slot if this copy is needed and nothing is in progress. */
+    /** Puts the slot if this copy is needed and nothing is in progress. A substitute does not wait for a request to its predecessor. */
     void resume() {
-        if (!isNeeded() || isBusy() || isRetryScheduled || slot.defers(target)) {
+        boolean isInProgress = isBusy() && sentUnder == target.admission();
+        if (!isNeeded() || isInProgress || isRetryScheduled || slot.defers(target)) {
             return;
         }
         boolean isSkipped = target.isBacklogged() && context.targets().all().size() > 1;
@@ -87,6 +89,7 @@ final class SlotCopy {
         outstanding++;
         context.metrics().put();
         int admission = target.admission();
+        sentUnder = admission;
         long putAtNs = context.services().clock().nanoTime();
         long retryBytes = failures > 0 ? slot.sizeBytes() : 0;
         target.addRetry(retryBytes);
@@ -149,7 +152,9 @@ final class SlotCopy {
         if (isStored() || isBusy()) {
             return;
         }
-        target.putEnded(cause);
+        if (sentUnder == target.admission() || !target.isAdmitted()) {
+            target.putEnded(cause);
+        }
         if (isNeeded()) {
             failures++;
             slot.copyFailed(cause, failures);

@@ -62,6 +62,7 @@ public abstract class StoreWatch {
         public final int index;
         public final SlotTarget target;
         private boolean isRequestInFlight;
+        private CompletableFuture<Void> markCheck = CompletableFuture.completedFuture(null);
         private long requestedAtNs;
         private long admitFromSlot;
         private @Nullable String problem;
@@ -209,6 +210,7 @@ public abstract class StoreWatch {
                 store.target.revoke();
                 store.problem = problem(store);
                 placement = placement.withMark(store.index, "");
+                store.markCheck.complete(null); // a substitute must not wait for this request's timeout
             }
         }
         if (notedVersion < placement.version()) {
@@ -238,8 +240,9 @@ public abstract class StoreWatch {
 
     private CompletableFuture<Void> query(Watched store) {
         if (store.target.isAdmitted()) {
-            return readMark(store)
+            store.markCheck = readMark(store)
                     .thenAcceptAsync(mark -> compare(store, mark), parts.slots().tasks());
+            return store.markCheck;
         }
         return parts.trimmer().startLsn() < store.admitFromSlot ? CompletableFuture.completedFuture(null) : fill(store);
     }

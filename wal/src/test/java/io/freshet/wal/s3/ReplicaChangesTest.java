@@ -123,6 +123,21 @@ class ReplicaChangesTest {
     }
 
     @Test
+    void substitutesDoNotWaitForRequestsToFrozenReplicas() {
+        S3Wal wal = open("------");
+        write(wal);
+        upload(wal);
+        List<Integer> frozen =
+                receiversOfNextSlot(wal).stream().filter(id -> id != 5).toList();
+        upload(wal);
+        frozen.forEach(nodes::pause);
+
+        assertThat(write(wal)).isLessThan(8000);
+        runtime.advance(3000);
+        assertThat(receiversOfNextSlot(wal)).hasSize(3).doesNotContainAnyElementsOf(frozen);
+    }
+
+    @Test
     void distantReplicasGetFewThirdCopies() {
         S3Wal wal = open("abcabc");
         List.of(3, 4).forEach(id -> nodes.putDelaysMs.put(id, 20L));
