@@ -118,16 +118,21 @@ class BalancingTest {
         commands.close();
     }
 
-    private void join(int id) {
-        ClusterController controller = any().controller;
-        RegisteredBroker broker = get(controller.registerBroker(new BrokerSpec(
-                id,
-                Uuid.randomUuid(),
-                List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", 9092 + id)),
-                null,
-                List.of("s3"))));
+    private RegisteredBroker register(int id) {
+        RegisteredBroker broker = get(any().controller
+                .registerBroker(new BrokerSpec(
+                        id,
+                        Uuid.randomUuid(),
+                        List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", 9092 + id)),
+                        null,
+                        List.of("s3"))));
         registered.put(id, broker);
-        get(controller.heartbeat(new BrokerHeartbeat(id, broker.brokerEpoch(), broker.offset(), true, false)));
+        return broker;
+    }
+
+    private void join(int id) {
+        RegisteredBroker broker = register(id);
+        get(any().controller.heartbeat(new BrokerHeartbeat(id, broker.brokerEpoch(), broker.offset(), true, false)));
         if (id == 2) {
             any().createTopic("t", 40); // two brokers lead all of it
         }
@@ -242,6 +247,20 @@ class BalancingTest {
             report();
             assertThat(any().node.manifests().pendingReassignments()).isNotEmpty();
         });
+    }
+
+    @Test
+    void nothingMovesJustAfterABrokerHasFailed() {
+        report();
+        register(BROKERS); // the broker has crashed, and is not ready yet
+        BalanceDescription waiting = describe();
+        assertThat(waiting.moves()).isNotEmpty();
+        assertThat(waiting.movesAllowed()).isZero();
+        assertThat(waiting.notes()).anyMatch(note -> note.contains("after the failure of brokers [4]"));
+
+        join(BROKERS);
+        report();
+        assertThat(describe().movesAllowed()).isPositive();
     }
 
     private void swapStaged(EntryChange change) {

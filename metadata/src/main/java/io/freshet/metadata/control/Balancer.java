@@ -51,6 +51,12 @@ public final class Balancer {
     /** For so long a broker that does not report holds all moves back; then the others go on without it. */
     private static final long WAIT_FOR_REPORTS_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /**
+     * The default {@code request.timeout.ms}. A Java producer that learns of a failover while it waits for a silent broker sends nothing to
+     * the new leaders until then, not even for their other partitions. A move would make it refresh its metadata.
+     */
+    private static final long WAIT_AFTER_FAILURE_NS = TimeUnit.SECONDS.toNanos(30);
+
     private final int nodeId;
     private final CommandQueue queue;
     private final CommandInputs inputs;
@@ -63,6 +69,9 @@ public final class Balancer {
 
     /** Since when each broker that serves has not reported. */
     private final Map<Integer, Long> silentSinceNs = new HashMap<>();
+
+    /** When each broker was fenced without a controlled shutdown, until it returns. */
+    private final Map<Integer, Long> failedAtNs = new HashMap<>();
 
     private boolean isLeading;
     private long checkedAtNs;
@@ -86,11 +95,15 @@ public final class Balancer {
         moves.clear();
         emptied.clear();
         silentSinceNs.clear();
+        failedAtNs.clear();
         checkedAtNs = clock.nanoTime();
     }
 
     /** The state has changed: partitions that are new or have a new leader rest. */
     public void onApplied(MetadataDelta delta) {
+        if (isLeading && delta.clusterDelta() != null) {
+            noteFailures(delta);
+        }
         TopicsDelta topics = delta.topicsDelta();
         if (!isLeading || topics == null) {
             return;
@@ -106,6 +119,17 @@ public final class Balancer {
                 emptied.noteReplicas(before == null ? List.of() : LeaderMoves.boxed(before.replicas), partition);
             });
         }
+    }
+
+    private void noteFailures(MetadataDelta delta) {
+        delta.clusterDelta().changedBrokers().forEach((id, changed) -> {
+            BrokerRegistration before = delta.image().cluster().broker(id);
+            if (changed.filter(BrokerRegistration::fenced).isEmpty()) {
+                failedAtNs.remove(id);
+            } else if (before != null && !before.fenced() && !before.inControlledShutdown()) {
+                failedAtNs.put(id, clock.nanoTime());
+            }
+        });
     }
 
     /** An operator requests these reassignments. */
@@ -125,11 +149,7 @@ public final class Balancer {
             queue.submit(now -> Decision.of(moves.takeBack(now, !isEnabled), true));
         }
         int allowed = allowed(view);
-        if (!isEnabled
-                || allowed == 0
-                || !waitedFor().isEmpty()
-                || isStaging(state)
-                || !isPlanning.compareAndSet(false, true)) {
+        if (!isEnabled || allowed == 0 || !holds(state).isEmpty() || !isPlanning.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -212,11 +232,28 @@ public final class Balancer {
         return silent;
     }
 
-    /** Brokers whose reports the next plan waits for. */
-    private List<Integer> waitedFor() {
+    /** The transient reasons why no partitions are moved now. */
+    private List<String> holds(ClusterState state) {
+        List<String> holds = new ArrayList<>();
+        List<Integer> silent = recent(silentSinceNs, WAIT_FOR_REPORTS_NS);
+        if (!silent.isEmpty()) {
+            holds.add("No partitions are moved until brokers " + silent
+                    + " have reported their load, which takes a few seconds");
+        }
+        List<Integer> failed = recent(failedAtNs, WAIT_AFTER_FAILURE_NS);
+        if (!failed.isEmpty()) {
+            holds.add("No partitions are moved for 30 seconds after the failure of brokers " + failed);
+        }
+        if (isStaging(state)) {
+            holds.add("No partitions are moved until the object store has received the staged objects");
+        }
+        return holds;
+    }
+
+    private List<Integer> recent(Map<Integer, Long> sinceNs, long durationNs) {
         long nowNs = clock.nanoTime();
-        return silentSinceNs.entrySet().stream()
-                .filter(entry -> nowNs - entry.getValue() < WAIT_FOR_REPORTS_NS)
+        return sinceNs.entrySet().stream()
+                .filter(entry -> nowNs - entry.getValue() < durationNs)
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
@@ -252,10 +289,9 @@ public final class Balancer {
     CompletableFuture<BalanceDescription> describe() {
         return queue.query(state -> {
             BalanceView view = view(state);
-            List<Integer> waitedFor = waitedFor();
-            boolean isStaging = isStaging(state);
+            List<String> holds = holds(state);
             try {
-                return CompletableFuture.supplyAsync(() -> description(view, waitedFor, isStaging), planner);
+                return CompletableFuture.supplyAsync(() -> description(view, holds), planner);
             } catch (RejectedExecutionException e) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
@@ -265,11 +301,11 @@ public final class Balancer {
         });
     }
 
-    private BalanceDescription description(BalanceView view, List<Integer> waitedFor, boolean isStaging) {
+    private BalanceDescription description(BalanceView view, List<String> holds) {
         Gathered gathered = view.gather();
         BalancePlan plan =
                 BalancePlanner.plan(gathered.cluster(view), view.settings().tolerance(), BalanceDescription.MAX_MOVES);
-        int allowed = view.settings().isEnabled() && waitedFor.isEmpty() && !isStaging ? allowed(view) : 0;
+        int allowed = view.settings().isEnabled() && holds.isEmpty() ? allowed(view) : 0;
         return new BalanceDescription(
                 nodeId,
                 view.settings(),
@@ -283,22 +319,15 @@ public final class Balancer {
                 gathered.inProgress.subList(0, Math.min(gathered.inProgress.size(), BalanceDescription.MAX_MOVES)),
                 gathered.excluded,
                 gathered.resting,
-                notes(view, plan, waitedFor, isStaging, gathered));
+                notes(view, plan, holds, gathered));
     }
 
-    private static List<String> notes(
-            BalanceView view, BalancePlan plan, List<Integer> waitedFor, boolean isStaging, Gathered gathered) {
+    private static List<String> notes(BalanceView view, BalancePlan plan, List<String> holds, Gathered gathered) {
         List<String> notes = new ArrayList<>();
         if (!view.settings().isEnabled()) {
             notes.add("Balancing is paused (" + BalanceSettings.ENABLED + "=false): no partitions are moved");
         }
-        if (!waitedFor.isEmpty()) {
-            notes.add("No partitions are moved until brokers " + waitedFor
-                    + " have reported their load, which takes a few seconds");
-        }
-        if (isStaging) {
-            notes.add("No partitions are moved until the object store has received the staged objects");
-        }
+        notes.addAll(holds);
         if (plan.loads().size() < 2) {
             notes.add("Fewer than two brokers participate in balancing: no partitions can be moved");
         }
