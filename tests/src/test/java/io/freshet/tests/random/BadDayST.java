@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** One seed of {@link BadDay}, on Freshet with fixed bounds. */
 @Slow.Cluster
 class BadDayST {
-    /** Three nodes, whose active controller stops while the object store does not respond. */
-    private static final long SEED = 419;
+    /** Three nodes, of which one crashes and restarts while the object store rejects all requests. */
+    private static final long SEED = 999;
 
     @Test
     void theClusterServesThroughOverlappingFaults(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)

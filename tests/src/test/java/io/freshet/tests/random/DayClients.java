@@ -70,9 +70,17 @@ final class DayClients implements AutoCloseable {
     private final Set<Stored> acknowledgedOrRead = ConcurrentHashMap.newKeySet();
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new ConcurrentHashMap<>();
 
+    /**
+     * Whether a partition's next record waits for the previous one. If a batch is in flight to a frozen broker and the next one goes to the
+     * new leader, the Java producer stops sending to all partitions of that leader. On both systems, the pauses would then only show how
+     * many partitions the new leader happens to have.
+     */
+    private final boolean awaitsEachRecord;
+
     DayClients(DayPlan plan, String bootstrap, Report report) {
         this.bootstrap = bootstrap;
         this.report = report;
+        awaitsEachRecord = plan.refreshesDuringFreeze();
         tasks = new Tasks(report);
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
         partitions = Workload.partitionsOf(TOPIC, plan.replicas().size());
@@ -116,12 +124,17 @@ final class DayClients implements AutoCloseable {
                 Map.<String, Object>of("bootstrap.servers", bootstrap),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
+        Set<TopicPartition> inFlight = ConcurrentHashMap.newKeySet();
         try {
             for (long next = 0; tasks.pause(INTERVAL_MS); next++) {
                 long number = next;
                 byte[] value = ByteBuffer.allocate(RECORD_BYTES).putLong(number).array();
                 for (TopicPartition partition : partitions) {
+                    if (!inFlight.add(partition) && awaitsEachRecord) {
+                        continue;
+                    }
                     producer.send(new ProducerRecord<>(TOPIC, partition.partition(), null, value), (result, error) -> {
+                        inFlight.remove(partition);
                         if (error == null) {
                             acknowledgedOrRead.add(new Stored(result.partition(), result.offset(), number));
                             rows(Service.WRITES).get(result.partition()).add(Tasks.nowMs());

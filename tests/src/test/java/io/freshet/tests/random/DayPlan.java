@@ -139,6 +139,14 @@ record DayPlan(long seed, int nodes, boolean hasDedicatedControllers, boolean ha
                 && events.stream().mapToInt(event -> event.ranks.size()).sum() > 1;
     }
 
+    /** Whether a broker is frozen, and another fault makes the clients refresh their metadata. */
+    boolean refreshesDuringFreeze() {
+        List<Event> ofBrokers = events.stream()
+                .filter(event -> event.ranks.stream().anyMatch(this::isBroker))
+                .toList();
+        return ofBrokers.size() > 1 && ofBrokers.stream().anyMatch(event -> event.kind == Kind.FREEZE);
+    }
+
     String text() {
         return "Seed %d: %d nodes, %s controllers, %s"
                         .formatted(
