@@ -236,6 +236,7 @@ final class EmptyController {
                 decision.voters(), options.restore() == RestoreMode.ACCEPT_LOSS, false, WalStoreOptions.RECORDED);
         Restore.Result result;
         try {
+            StagedFiles.upload(config.stagingDirectory(), store, LOG::warn);
             result = new Restore(config, store, how)
                     .unlessWrittenSince(
                             () -> MirrorEnd.read(objects, decision.clusterId()).offset() != decision.mirrorEndOffset())

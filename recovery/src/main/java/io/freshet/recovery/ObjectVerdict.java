@@ -8,6 +8,7 @@ import io.freshet.storage.inspect.BatchVisitor;
 import io.freshet.storage.inspect.Damage;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
+import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.storage.inspect.ObjectInspector;
 import io.freshet.storage.inspect.ObjectLayout;
 import io.freshet.storage.inspect.ObjectName;
@@ -46,14 +47,25 @@ record ObjectVerdict(String key, ObjectName name, @Nullable ObjectLayout layout,
         ObjectName name = ObjectName.of(key);
         ObjectInspector inspector = new ObjectInspector(store.bytes(key, size), name);
         ObjectLayout layout = inspector.layout();
+        return new ObjectVerdict(key, name, layout, findings)
+                .with(deep ? allDamages(inspector, layout) : layout.damages());
+    }
+
+    /** Verifies every block of a copy that is not in the store. */
+    static boolean isIntact(String key, ObjectBytes bytes) {
+        ObjectInspector inspector = new ObjectInspector(bytes, ObjectName.of(key));
+        ObjectLayout layout = inspector.layout();
+        return allDamages(inspector, layout).isEmpty()
+                && inspector.checkStateBlocks(layout.segments()).isEmpty();
+    }
+
+    private static List<Damage> allDamages(ObjectInspector inspector, ObjectLayout layout) {
         List<Damage> damages = new ArrayList<>(layout.damages());
-        if (deep) {
-            for (int i = 0; i < layout.blocks().size(); i++) {
-                BlockEntry entry = layout.blocks().get(i);
-                damages.addAll(inspector.checkBlock(layout.objectId(), i, entry, BatchVisitor.NONE));
-            }
+        for (int i = 0; i < layout.blocks().size(); i++) {
+            BlockEntry entry = layout.blocks().get(i);
+            damages.addAll(inspector.checkBlock(layout.objectId(), i, entry, BatchVisitor.NONE));
         }
-        return new ObjectVerdict(key, name, layout, findings).with(damages);
+        return damages;
     }
 
     /** Also reads the state blocks. They are separate because the records of an object are readable without them. */

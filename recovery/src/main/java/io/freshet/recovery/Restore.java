@@ -236,7 +236,7 @@ public final class Restore {
                                     + " brokers recover what it holds, and retry with --accept-loss. Leave running brokers running, and start the other"
                                     + " surviving brokers before the voters, because the restored cluster waits only "
                                     + RestoreGrace.PERIOD.toSeconds() + " seconds for them. If the mirror"
-                                    + " was off or stalled (alert FreshetMirrorStalled), use bin/freshet storage fsck --rebuild instead, which keeps all uploaded records");
+                                    + " was off or stalled (alert FreshetMirrorStalled), or the object store was down, use bin/freshet storage fsck --rebuild instead, which keeps all uploaded records");
                 }
                 throw invalid("The metadata mirror is older than the records in " + store.describe()
                         + ", probably because it was off or stalled, or a WAL cannot be read:\n  "

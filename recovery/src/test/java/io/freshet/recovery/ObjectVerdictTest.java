@@ -71,7 +71,7 @@ class ObjectVerdictTest {
         }
     }
 
-    private static byte[] objectWithStateBlock() throws IOException {
+    static byte[] objectWithStateBlock() throws IOException {
         ObjectEncoder encoder = new ObjectEncoder(1, 1, ObjectFormat.MIN_BLOCK_TARGET_BYTES);
         encoder.begin(1, 0, 1);
         StateBlock block = new StateBlock.Loaded(0, 1, STATE.getBytes(StandardCharsets.ISO_8859_1));

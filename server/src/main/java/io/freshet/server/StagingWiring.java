@@ -2,6 +2,8 @@
 package io.freshet.server;
 
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
@@ -20,12 +22,15 @@ import io.freshet.wal.replica.LocalReplica;
 import io.freshet.wal.replica.LocalStaging;
 import io.freshet.wal.replica.ReplicaDirectory;
 import io.freshet.wal.replica.Replicas;
+import io.freshet.wal.replica.StagingHistory;
 import io.micrometer.core.instrument.Gauge;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.utils.Utils;
 
 /** Staged objects. Every broker reads and uploads them, and those on the replicated WAL also write them. */
 record StagingWiring(StagingStore store, UploadTarget target) {
@@ -78,21 +83,35 @@ record StagingWiring(StagingStore store, UploadTarget target) {
         ExecutorService thread = Threads.pool("freshet-staging-disk", 1, MAX_QUEUED_REQUESTS);
         opened.add("staging disk thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
         Path directory = config.stagingDirectory();
+        String directoryId = directoryId(config.metadataDirectory());
         LocalStaging disk = new LocalStaging(new LocalStaging.Parts(
                 new ReplicaDirectory(directory),
                 config.kafka().rack().orElse(""),
                 () -> roomBytes(directory),
                 replica::isLeaving,
+                () -> new StagingHistory(
+                        node.clusterId(), directoryId, node.image().offset()),
                 thread));
         replica.attach(disk);
+        runtime.health().add(() -> StagingHealth.ofDisk(disk.keptObjects(), directory));
+        LocalStaging.Quorum quorum = QuorumStaging.forDisk(node);
         AtomicBoolean isRunning = new AtomicBoolean();
         Scheduler.Cancellable timer = runtime.scheduler().scheduleRepeatedly(DELETION_PERIOD_MS, () -> {
             if (disk.mayHoldObjects() && isRunning.compareAndSet(false, true)) {
-                disk.deleteUnlisted(id -> node.catalog().stagedObject(id).isPresent(), node.controller()::barrier)
-                        .whenComplete((done, error) -> isRunning.set(false));
+                disk.deleteUnlisted(quorum).whenComplete((done, error) -> isRunning.set(false));
             }
         });
         opened.add("deletion of staged objects", timer::cancel);
+    }
+
+    private static String directoryId(Path metadata) {
+        Path file = metadata.resolve("meta.properties");
+        try {
+            return Utils.loadProps(file.toString()).getProperty("directory.id", "");
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Cannot read " + file + " (" + e + "); check the disk", e);
+        }
     }
 
     private static long roomBytes(Path directory) {

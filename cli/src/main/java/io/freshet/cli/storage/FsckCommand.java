@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         description = {
             "Verifies that the objects of a running node exist, are intact, and match the manifests.",
             "With --rebuild, reconstructs the metadata of a lost quorum from a bucket into a new data directory.",
-            "The bucket is never modified. Exit codes: 0 clean, 1 problems were found, 2 could not run."
+            "It writes nothing to the bucket but the node's staged objects. Exit codes: 0 clean, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -206,10 +206,9 @@ final class FsckCommand implements Callable<Integer> {
         try (OpenStore store = OpenStore.open(uri)) {
             Rebuild.Options options = new Rebuild.Options(
                     node, scram, clusterId, map, acceptLoss, deep, threads, uri, tablesUri, walStores.options());
+            config.ifPresent(given -> StagedFiles.upload(given.stagingDirectory(), store, print::progress));
             Rebuild.Result result = Rebuild.run(store, options, new RecoveryOutput(print));
             printFound(result.report());
-            config.flatMap(given -> StagedFiles.warning(given.stagingDirectory(), store))
-                    .ifPresent(print::progress);
             printNextStep(result, options, config);
             print.json(result.report());
             return result.report().findingCount() == 0 ? 0 : 1;

@@ -99,7 +99,9 @@ final class RestoreCommand implements Callable<Integer> {
         ClusterOrigin.selectRoutes(server.storageUri());
         BackupReport backup = copyBackup(server);
         try (OpenStore store = OpenStore.open(server.storageUri())) {
-            StagedFiles.warning(server.stagingDirectory(), store).ifPresent(print::progress);
+            if (backup == null) {
+                StagedFiles.upload(server.stagingDirectory(), store, print::progress);
+            }
             result = new Restore(server, store, options)
                     .ofBackup(
                             backup == null ? "" : backup.point().voters(),

@@ -4,6 +4,8 @@ package io.freshet.server.health;
 import io.freshet.broker.health.Problem;
 import io.freshet.storage.staging.BacklogUpload;
 import io.freshet.storage.staging.CopyWatch;
+import io.freshet.wal.replica.LocalStaging;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,18 @@ public final class StagingHealth {
                                                 + cause.getMessage(),
                                         "Check the object store. Until it is available, keep two nodes running, and enlarge disks that are full")));
         return problems;
+    }
+
+    public static List<Problem> ofDisk(long keptObjects, Path directory) {
+        return keptObjects == 0
+                ? List.of()
+                : List.of(
+                        Problem.warning(
+                                "staged-kept",
+                                "the restored or rebuilt metadata lacks " + keptObjects + " staged objects in "
+                                        + directory + ", which may hold acknowledged records",
+                                "Move the files *" + LocalStaging.KEPT
+                                        + " elsewhere, or delete them to discard these records; see docs/operations/restore.md#staged-objects"));
     }
 
     private static String describe(long ms) {

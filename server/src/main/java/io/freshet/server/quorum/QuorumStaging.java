@@ -7,6 +7,7 @@ import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.command.CatalogCommandTypes;
 import io.freshet.storage.staging.StagedCatalog;
+import io.freshet.wal.replica.LocalStaging;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,13 @@ public final class QuorumStaging implements StagedCatalog {
 
     public QuorumStaging(MetadataNode node) {
         this.node = node;
+    }
+
+    /** What the node's disk needs in order to delete its copies. */
+    public static LocalStaging.Quorum forDisk(MetadataNode node) {
+        QuorumStaging catalog = new QuorumStaging(node);
+        return new LocalStaging.Quorum(
+                id -> catalog.get(id).isPresent(), node.controller()::barrier, catalog::unknownObjects);
     }
 
     @Override

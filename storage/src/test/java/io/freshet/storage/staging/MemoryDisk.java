@@ -38,6 +38,7 @@ final class MemoryDisk implements ReplicaDisk {
 
     @Override
     public ReplicaDisk.File open(String name) {
+        bytes(name);
         return new ReplicaDisk.File() {
             @Override
             public long sizeBytes() {

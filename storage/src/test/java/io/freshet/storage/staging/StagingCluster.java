@@ -15,6 +15,7 @@ import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaNodes;
 import io.freshet.wal.replica.Replicas;
 import io.freshet.wal.replica.StagingDisk;
+import io.freshet.wal.replica.StagingHistory;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -43,6 +44,8 @@ final class StagingCluster implements Replicas {
     StoreState storeState = StoreState.WORKS;
     int storeLatencyMs = 30;
     int puts;
+    /** The end of the metadata log. */
+    long offset;
     /** The share of the quorum's responses that are lost. */
     double lostResponses;
     /** A planted bug: nodes delete copies without catching up. */
@@ -143,14 +146,15 @@ final class StagingCluster implements Replicas {
         boolean isUp = true;
         boolean isLeaving;
         int latencyMs = 1;
+        StagingHistory history = new StagingHistory("cluster", "directory", 0);
         private NavigableMap<Long, StagedObject> applied = new TreeMap<>();
         private CompletableFuture<?> deletion = CompletableFuture.completedFuture(null);
 
         Node(int id, String rack) {
             this.id = id;
             this.rack = rack;
-            local = new LocalStaging(
-                    new LocalStaging.Parts(disk, rack, disk::freeBytes, () -> isLeaving, sim.executor()));
+            local = new LocalStaging(new LocalStaging.Parts(
+                    disk, rack, disk::freeBytes, () -> isLeaving, () -> history, sim.executor()));
             parts = new StagingParts(id, new Bucket(), this, StagingCluster.this, sim, sim, sim.executor());
             store = new StagingStore(parts);
             upload = new BacklogUpload(parts);
@@ -159,15 +163,17 @@ final class StagingCluster implements Replicas {
             sim.scheduleRepeatedly(200 + random.nextInt(500), this::catchUp);
             sim.scheduleRepeatedly(100 + random.nextInt(500), () -> {
                 if (isUp && deletion.isDone()) {
-                    deletion = local.deleteUnlisted(
+                    deletion = local.deleteUnlisted(new LocalStaging.Quorum(
                             objectId -> applied.containsKey(objectId),
-                            () -> after(random.nextInt(20)).thenRun(skipsBarrier ? () -> {} : this::catchUp));
+                            () -> after(random.nextInt(20)).thenRun(skipsBarrier ? () -> {} : this::catchUp),
+                            this::unknownObjects));
                 }
             });
         }
 
         void catchUp() {
             applied = new TreeMap<>(entries);
+            history = new StagingHistory(history.clusterId(), history.directoryId(), offset);
         }
 
         void crash() {

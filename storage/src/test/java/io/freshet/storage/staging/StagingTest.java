@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.storage.UploadTarget;
 import io.freshet.storage.staging.StagingCluster.StoreState;
 import io.freshet.wal.replica.StagingDisk;
+import io.freshet.wal.replica.StagingHistory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -220,6 +222,44 @@ class StagingTest {
 
         cluster.node(3).disk.files.putAll(unmounted);
         assertUploadedAfterRecovery();
+    }
+
+    @Test
+    void aNodeKeepsTheCopiesThatRestoredMetadataLacks() {
+        assertKeptAfter(() -> cluster.offset += WalEpochs.SKIPPED_BY_RESTORE);
+    }
+
+    @Test
+    void aNodeKeepsTheCopiesThatRebuiltMetadataLacks() {
+        assertKeptAfter(
+                () -> cluster.nodes.values().forEach(node -> node.history = new StagingHistory("cluster", "new", 0)));
+    }
+
+    /** The new metadata has the commit of object 1, only the entry of object 2, and nothing of object 3. */
+    private void assertKeptAfter(Runnable newMetadata) {
+        cluster.storeState = StoreState.REJECTS;
+        LongStream.rangeClosed(1, 3).forEach(id -> put(id, false));
+        cluster.nodes.values().forEach(StagingCluster.Node::catchUp);
+        newMetadata.run();
+        cluster.entries.keySet().retainAll(List.of(2L));
+        cluster.committed.retainAll(List.of(1L));
+        put(4, false);
+        cluster.storeState = StoreState.WORKS;
+        cluster.sim.advance(130_000);
+
+        for (StagingCluster.Node node : cluster.nodes.values()) {
+            assertThat(node.disk.files).containsOnlyKeys(fileOf(2) + ".kept", fileOf(3) + ".kept");
+            assertThat(node.disk.files.get(fileOf(3) + ".kept"))
+                    .isEqualTo(content(3).array());
+            assertThat(node.local.keptObjects()).isEqualTo(2);
+        }
+
+        cluster.storeState = StoreState.REJECTS;
+        put(5, false);
+        cluster.committed.clear(); // an upload of the new history that is never committed
+        cluster.nodes.values().forEach(node -> node.disk.files.keySet().removeIf(name -> name.endsWith(".kept")));
+        assertUploadedAfterRecovery();
+        assertThat(cluster.node(1).local.keptObjects()).isZero();
     }
 
     @Test

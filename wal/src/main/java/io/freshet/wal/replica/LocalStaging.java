@@ -7,6 +7,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ChunkSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,30 +15,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The staged objects on this node's disk, with one file for each. It has its own thread, and syncs each chunk, so that a sync of the WAL
  * replica never waits for a whole object.
  */
 public final class LocalStaging implements StagingDisk {
+    /** Ends the name of a copy that only the operator deletes. */
+    public static final String KEPT = ".kept";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalStaging.class);
     private static final String PARTIAL = ".part";
+    /** Each rename syncs the directory, and writes wait meanwhile. */
+    private static final int MAX_KEPT_AT_ONCE = 256;
 
     private final Parts parts;
     /** The objects that were listed for a deletion, and not written since. */
     private final Set<Long> unchanged = new HashSet<>();
 
     private volatile boolean mayHoldObjects = true;
+    private volatile long keptObjects;
 
     /**
      * @param roomBytes the free space above the reserve; may block
      * @param executor one thread with a bounded queue
      */
     public record Parts(
-            ReplicaDisk disk, String rack, LongSupplier roomBytes, BooleanSupplier isLeaving, Executor executor) {}
+            ReplicaDisk disk,
+            String rack,
+            LongSupplier roomBytes,
+            BooleanSupplier isLeaving,
+            Supplier<StagingHistory> history,
+            Executor executor) {}
+
+    /**
+     * @param caughtUp completes when {@code isListed} shows everything that was committed before the call
+     * @param unknownObjects completes with those that are neither committed nor retired
+     */
+    public record Quorum(
+            LongPredicate isListed,
+            Supplier<CompletableFuture<Void>> caughtUp,
+            Function<Collection<Long>, CompletableFuture<Set<Long>>> unknownObjects) {}
 
     private interface Operation<T> {
         T run() throws IOException;
@@ -52,8 +77,11 @@ public final class LocalStaging implements StagingDisk {
         return ObjectKeys.dataKey(objectId).replace('/', '_');
     }
 
-    private Set<Long> ids(boolean includesPartial) throws IOException {
-        List<String> names = parts.disk.exists("") ? parts.disk.list() : List.of();
+    private List<String> names() throws IOException {
+        return parts.disk.exists("") ? parts.disk.list() : List.of();
+    }
+
+    private static Set<Long> ids(List<String> names, boolean includesPartial) {
         return names.stream()
                 .map(name -> includesPartial ? name.replace(PARTIAL, "") : name)
                 .map(name -> ObjectKeys.objectId(name.replace('_', '/')))
@@ -67,7 +95,7 @@ public final class LocalStaging implements StagingDisk {
                 parts.rack,
                 parts.roomBytes.getAsLong(),
                 parts.isLeaving.getAsBoolean(),
-                listsObjects ? ids(false) : Set.of()));
+                listsObjects ? ids(names(), false) : Set.of()));
     }
 
     @Override
@@ -82,6 +110,7 @@ public final class LocalStaging implements StagingDisk {
                         parts.disk.delete(partial);
                     }
                     requireRoom(sizeBytes - position);
+                    recordHistory();
                     try (ReplicaDisk.File file = parts.disk.open(partial)) {
                         // Two brokers can write the same bytes at once, so a chunk must not leave a hole.
                         if (file.sizeBytes() != position) {
@@ -98,6 +127,13 @@ public final class LocalStaging implements StagingDisk {
                     return true;
                 })
                 .thenApply(done -> null);
+    }
+
+    private void recordHistory() throws IOException {
+        String history = parts.history.get().fileName();
+        if (!parts.disk.exists(history)) {
+            parts.disk.open(history).close();
+        }
     }
 
     private void requireRoom(long bytes) {
@@ -125,36 +161,88 @@ public final class LocalStaging implements StagingDisk {
         });
     }
 
-    /** False if the last {@link #deleteUnlisted} found no copy, and none has been written since. */
+    /** False if the last {@link #deleteUnlisted} found no copy of any kind, and none has been written since. */
     public boolean mayHoldObjects() {
         return mayHoldObjects;
     }
 
-    /**
-     * Deletes the copies that the quorum does not list. It lists an object before the first write, so one that is unknown after catching up
-     * is in the object store or was never committed. Calls must not overlap.
-     *
-     * @param caughtUp completes when {@code isListed} shows everything that was committed before the call
-     */
-    public CompletableFuture<?> deleteUnlisted(LongPredicate isListed, Supplier<CompletableFuture<Void>> caughtUp) {
-        return submit(() -> {
-                    unchanged.clear();
-                    Set<Long> held = ids(true);
-                    mayHoldObjects = !held.isEmpty();
-                    held.stream().filter(id -> !isListed.test(id)).forEach(unchanged::add);
-                    return unchanged.isEmpty();
-                })
-                .thenCompose(isClean -> isClean
-                        ? CompletableFuture.completedFuture(true)
-                        : caughtUp.get().thenCompose(done -> submit(() -> deleteUnchanged(isListed))));
+    /** The number of copies that the last {@link #deleteUnlisted} found to be left to the operator. */
+    public long keptObjects() {
+        return keptObjects;
     }
 
-    private boolean deleteUnchanged(LongPredicate isListed) throws IOException {
-        for (long id : unchanged) {
-            if (!isListed.test(id)) {
-                parts.disk.delete(name(id));
-                parts.disk.delete(name(id) + PARTIAL);
+    /**
+     * Deletes the copies that the quorum does not list. It lists an object before the first write, so one that is unlisted after catching up
+     * is in the object store or was never committed. Restored or rebuilt metadata may lack both the entry and the commit, so such a copy is
+     * renamed instead. Calls must not overlap.
+     */
+    public CompletableFuture<?> deleteUnlisted(Quorum quorum) {
+        return submit(() -> findUnlisted(quorum)).thenCompose(found -> {
+            if (found.ids.isEmpty()) {
+                return CompletableFuture.completedFuture(true);
             }
+            return quorum.caughtUp
+                    .get()
+                    .thenCompose(done -> found.mayBeOlder
+                            ? quorum.unknownObjects.apply(found.ids)
+                            : CompletableFuture.completedFuture(Set.<Long>of()))
+                    .thenCompose(unknown -> submit(() -> deleteUnchanged(quorum, found, unknown)));
+        });
+    }
+
+    /** @param mayBeOlder whether they may have been written under another history */
+    private record Unlisted(List<Long> ids, boolean mayBeOlder) {}
+
+    private Unlisted findUnlisted(Quorum quorum) throws IOException {
+        List<String> names = names();
+        Set<Long> held = ids(names, true);
+        keptObjects = names.stream().filter(name -> name.endsWith(KEPT)).count();
+        mayHoldObjects = !held.isEmpty() || keptObjects > 0;
+        if (held.isEmpty()) {
+            for (String history : histories(names)) {
+                parts.disk.delete(history);
+            }
+        }
+        boolean mayBeOlder = hasOtherHistory(names);
+        List<Long> ids = held.stream()
+                .filter(id -> !quorum.isListed.test(id))
+                .limit(mayBeOlder ? MAX_KEPT_AT_ONCE : Long.MAX_VALUE)
+                .toList();
+        unchanged.clear();
+        unchanged.addAll(ids);
+        return new Unlisted(ids, mayBeOlder);
+    }
+
+    private static List<String> histories(List<String> names) {
+        return names.stream().filter(StagingHistory::isFile).toList();
+    }
+
+    private boolean hasOtherHistory(List<String> names) {
+        return !histories(names).equals(List.of(parts.history.get().fileName()));
+    }
+
+    private boolean deleteUnchanged(Quorum quorum, Unlisted found, Set<Long> unknown) throws IOException {
+        unchanged.removeIf(quorum.isListed::test);
+        // The history is read after the entries, because catching up may have applied a restore.
+        if (!found.mayBeOlder && hasOtherHistory(names())) {
+            return false;
+        }
+        int kept = 0;
+        for (long id : unchanged) {
+            if (unknown.contains(id) && parts.disk.exists(name(id))) {
+                parts.disk.rename(name(id), name(id) + KEPT);
+                kept++;
+            }
+            parts.disk.delete(name(id));
+            parts.disk.delete(name(id) + PARTIAL);
+        }
+        if (kept > 0) {
+            LOG.warn(
+                    "The restored or rebuilt metadata lacks {} staged objects, which may hold acknowledged records. They remain in {}"
+                            + " as *{}; see docs/operations/restore.md#staged-objects",
+                    kept,
+                    parts.disk,
+                    KEPT);
         }
         return true;
     }
