@@ -161,11 +161,12 @@ public final class Audit {
         return files.computeIfAbsent(objectId, id -> {
             String key = ObjectKeys.dataKey(id);
             SimStore.StoredObject object = world.store.get(key);
-            if (object == null) {
+            byte[] bytes = object == null ? world.cluster().stagedCopy(id).orElse(null) : object.bytes();
+            if (bytes == null) {
                 return null;
             }
             try {
-                return ObjectFile.read(key, object.bytes(), id);
+                return ObjectFile.read(key, bytes, id);
             } catch (IllegalStateException | IndexOutOfBoundsException e) {
                 ledger.violated("Committed bytes do not verify: " + e.getMessage());
                 return null;

@@ -4,6 +4,7 @@ package io.freshet.tests.sim;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.undo.UndoState;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as clients and audits see it, whatever its quorum is made of. */
@@ -24,4 +25,9 @@ public interface Cluster {
 
     /** The copies of the state that brokers have at present, by broker. */
     Map<Integer, Manifests> copies();
+
+    /** An intact copy of an object that the quorum lists as staged. */
+    default Optional<byte[]> stagedCopy(long objectId) {
+        return Optional.empty();
+    }
 }

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ public final class ProcessStorage {
     private final WalStores walStores;
     private final Map<String, S3Wal> slotWals = new TreeMap<>();
     private final ObjectStore objects;
+    private final SimStaging.Uploads uploads;
     private final StorageConfig config;
     private final BlockCacheConfig cache;
     private @Nullable StreamStorage streams;
@@ -82,6 +84,12 @@ public final class ProcessStorage {
             int brokerId, long brokerEpoch, SimDisk disk, SimStore store, List<String> lanes, SimProcess process) {}
 
     public ProcessStorage(World world, Place place, QuorumPorts ports) {
+        this(world, place, ports, bucket -> SimStaging.Uploads.direct(world, bucket));
+    }
+
+    /** @param staging is given the object store of this process */
+    public ProcessStorage(
+            World world, Place place, QuorumPorts ports, Function<ObjectStore, SimStaging.Uploads> staging) {
         this.world = world;
         this.place = place;
         this.process = place.process;
@@ -112,6 +120,7 @@ public final class ProcessStorage {
                     world,
                     process);
         }
+        this.uploads = staging.apply(objects);
         long lanesBytes = place.disk.bytes().length + S3_CAPACITY_BYTES * (world.hasWalStores() ? 2 : 1);
         this.config = StorageConfig.defaults()
                 .withUpload(random.between(2_000, 60_000), random.between(100, 3_000))
@@ -149,7 +158,7 @@ public final class ProcessStorage {
     }
 
     public ObjectStore objects() {
-        return objects;
+        return uploads.store();
     }
 
     public QuorumPorts ports() {
@@ -315,15 +324,15 @@ public final class ProcessStorage {
     }
 
     private CompletableFuture<Void> opened(List<StorageParts.Lane> lanes) {
-        BlockCache memory = new BlockCache(cache, objects, diskTier(), meters);
+        BlockCache memory = new BlockCache(cache, objects(), diskTier(), meters);
         blocks = memory;
         SegmentReader created = world.sabotage.reader(
                 new ObjectSegmentReader(
-                        new IndexCache(objects, 1 << 20, BLOCK_BYTES, meters), memory, process, 8L * BLOCK_BYTES),
+                        new IndexCache(objects(), 1 << 20, BLOCK_BYTES, meters), memory, process, 8L * BLOCK_BYTES),
                 random.fork());
         reader = created;
         try {
-            streams = StreamStorage.open(config, parts(lanes, created, meters));
+            streams = StreamStorage.open(config, parts(lanes, created, meters), Optional.empty(), uploads.target());
         } catch (FreshetException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -339,7 +348,7 @@ public final class ProcessStorage {
 
     private StorageParts parts(List<StorageParts.Lane> lanes, SegmentReader segments, MeterRegistry registry) {
         return new StorageParts(
-                world.sabotage.store(objects),
+                world.sabotage.store(objects()),
                 world.sabotage.metadata(ports.metadata()),
                 segments,
                 lanes,

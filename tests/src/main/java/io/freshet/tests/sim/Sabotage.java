@@ -9,6 +9,7 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.WriteAheadLog;
+import io.freshet.wal.replica.LocalStaging;
 import io.freshet.wal.replica.Replica;
 import io.freshet.wal.replica.ReplicaStamper;
 import io.freshet.wal.s3.WalCatalog;
@@ -102,6 +103,16 @@ public class Sabotage {
     /** How a replica responds to a listing or a fence. */
     public CompletableFuture<Replica.Contents> list(Replica real, Replica.Key wal, boolean fences) {
         return real.list(wal, fences);
+    }
+
+    /** Whether a staged object's copy counts although its write has failed. */
+    public boolean countsFailedCopies() {
+        return false;
+    }
+
+    /** What a node consults before it deletes its copies of staged objects. */
+    public LocalStaging.Quorum staged(LocalStaging.Quorum real) {
+        return real;
     }
 
     /** The format of S3 WALs' slots that storage is given. */

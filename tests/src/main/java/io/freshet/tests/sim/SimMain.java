@@ -65,6 +65,9 @@ public final class SimMain {
                 "undo",
                 (seed, states, trace) ->
                         WholeSimulation.runWithUndo(seed, QuorumSabotage.NONE, Sabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
+                "staging",
+                (seed, states, trace) -> WholeSimulation.runWithStaging(seed, Sabotage.NONE, states, trace)));
         // Qualified names keep each feature on one line.
         kinds.addAll(io.freshet.tests.sim.whole.ZoneSimulation.kinds());
         kinds.add(new SimKind("registry", io.freshet.tests.sim.registry.RegistrySimulation::run));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The disk of a replica, with a page cache. A power loss keeps, drops or garbles each sector that was not synced. */
 final class SimReplicaDisk {
@@ -19,7 +20,7 @@ final class SimReplicaDisk {
     final String rack;
 
     private final World world;
-    private final ReplicaAudit audit;
+    private final @Nullable ReplicaAudit audit;
     private final SimRandom random;
     private final Map<String, Inode> files = new TreeMap<>();
     /** Deletions are durable only after the next sync of the directory. */
@@ -48,7 +49,8 @@ final class SimReplicaDisk {
         }
     }
 
-    SimReplicaDisk(World world, ReplicaAudit audit, String rack) {
+    /** @param audit null for a disk without slots */
+    SimReplicaDisk(World world, @Nullable ReplicaAudit audit, String rack) {
         this.rack = rack;
         this.world = world;
         this.audit = audit;
@@ -130,6 +132,10 @@ final class SimReplicaDisk {
                 && Arrays.equals(inode.durable, position, end, bytes, 0, bytes.length);
     }
 
+    Optional<byte[]> durable(String name) {
+        return Optional.ofNullable(files.get(name)).map(inode -> inode.durable);
+    }
+
     /** Removes about half of the files with slots. */
     void loseFiles() {
         files.keySet().removeIf(name -> name.endsWith(".slots") && random.chance(0.5));
@@ -169,7 +175,7 @@ final class SimReplicaDisk {
 
         @Override
         public boolean exists(String name) {
-            return files.containsKey(name);
+            return name.isEmpty() || files.containsKey(name);
         }
 
         @Override
@@ -245,7 +251,7 @@ final class SimReplicaDisk {
             int sizeBytes = fits ? bytes.length : random.below(bytes.length);
             inode.cached = grown(inode.cached, start + sizeBytes);
             System.arraycopy(bytes, 0, inode.cached, start, sizeBytes);
-            Runnable onSync = audit.written(SimReplicaDisk.this, name, start, bytes);
+            Runnable onSync = audit == null ? () -> {} : audit.written(SimReplicaDisk.this, name, start, bytes);
             inode.unsynced.add(new Write(start, sizeBytes, fits ? onSync : () -> {}));
             if (!fits) {
                 world.counts.add("disk is full");

@@ -105,7 +105,7 @@ public final class SimStore {
     }
 
     /** Fails all requests for {@code ms}, each after {@code delayMs} or at the end of the outage. It also affects a healed swarm. */
-    void outage(long ms, long delayMs) {
+    public void outage(long ms, long delayMs) {
         outageEndsMs = time.nowMs() + ms;
         outageDelayMs = delayMs;
     }

@@ -81,7 +81,8 @@ final class EvenLoads {
                 && now.restingPartitions() == 0
                 && now.brokers().stream()
                                 .filter(broker -> broker.whyNot().isEmpty()
-                                        || broker.whyNot().contains("drained"))
+                                        || broker.whyNot().contains("drained")
+                                        || broker.whyNot().contains("were reassigned"))
                                 .count()
                         == world.brokers().size();
     }

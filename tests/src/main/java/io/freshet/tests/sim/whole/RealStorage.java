@@ -19,6 +19,7 @@ import io.freshet.common.stream.StoreMark;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.state.ClusterState;
+import io.freshet.objectstore.ObjectStore;
 import io.freshet.server.lifecycle.EndOfService;
 import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.server.quorum.QuorumWalRegistry;
@@ -29,6 +30,7 @@ import io.freshet.tests.sim.QuorumPorts;
 import io.freshet.tests.sim.ServedPartition;
 import io.freshet.tests.sim.ServingProcess;
 import io.freshet.tests.sim.SimProcess;
+import io.freshet.tests.sim.SimStaging;
 import io.freshet.tests.sim.WalMaintenance;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Member;
@@ -66,6 +68,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
     private @Nullable Serving serving;
     private @Nullable Cancellable walWatch;
     private @Nullable UndoWork undoWork;
+    private @Nullable BrokerStaging staging;
     private List<String> lanesToOpen;
     private boolean isOver;
 
@@ -96,7 +99,8 @@ final class RealStorage implements MemberStorage, ServingProcess {
     public WalLanes lanes() {
         Settings settings = cluster.settings(member.id());
         if (cluster.operator() == null) {
-            return WalLanes.of(settings.lanes());
+            WalLanes lanes = WalLanes.of(settings.lanes());
+            return cluster.staging() == null ? lanes : lanes.withReplica(true);
         }
         try {
             StoreMark store = world.sabotage.checksStores()
@@ -142,7 +146,8 @@ final class RealStorage implements MemberStorage, ServingProcess {
                         new QuorumWalRegistry(quorum),
                         quorum.controller()::replaceSegments,
                         quorum.controller()::leaseJob,
-                        new QuorumWals(quorum)));
+                        new QuorumWals(quorum)),
+                this::uploads);
         return storage.open().whenComplete(this::notifyOperator).thenRun(() -> {
             opened = storage;
             cluster.volumes().opened(member.id());
@@ -150,6 +155,22 @@ final class RealStorage implements MemberStorage, ServingProcess {
                 storage.close();
             }
         });
+    }
+
+    private SimStaging.Uploads uploads(ObjectStore bucket) {
+        StagingNodes nodes = cluster.staging();
+        if (nodes == null) {
+            return SimStaging.Uploads.direct(world, bucket);
+        }
+        closeStaging(); // of a failed attempt
+        staging = BrokerStaging.open(cluster, nodes, member.run(), bucket);
+        return staging.uploads();
+    }
+
+    private void closeStaging() {
+        if (staging != null) {
+            staging.close();
+        }
     }
 
     private void notifyOperator(@Nullable Void opened, @Nullable Throwable error) {
@@ -400,6 +421,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
         if (storage != null) {
             storage.close();
         }
+        closeStaging();
     }
 
     @Override

@@ -44,6 +44,7 @@ final class RealWorkload implements Workload {
     private final @Nullable FeatureLoad feature;
 
     private final @Nullable UndoLoad undo;
+    private final @Nullable StagingNodes staging;
     private long requestedAtMs;
 
     RealWorkload(WholeCluster cluster) {
@@ -53,6 +54,7 @@ final class RealWorkload implements Workload {
         this.chaos = new StoreChaos(cluster);
         this.feature = cluster.feature();
         this.undo = cluster.undoLoad();
+        this.staging = cluster.staging();
         this.strangers = new Strangers(cluster);
         Operator operator = cluster.operator();
         boolean hasTransactions =
@@ -97,6 +99,9 @@ final class RealWorkload implements Workload {
         }
         if (undo != null) {
             undo.start(course);
+        }
+        if (staging != null) {
+            staging.start();
         }
         chaos.start();
         strangers.start();
@@ -148,6 +153,9 @@ final class RealWorkload implements Workload {
     public void heal() {
         audit();
         world.swarm.heal();
+        if (staging != null) {
+            staging.heal();
+        }
         chaos.end();
         strangers.end();
         if (undo != null) {
@@ -239,7 +247,8 @@ final class RealWorkload implements Workload {
     }
 
     private @Nullable String leftOver() {
-        return new WalAudit(world, cluster.manifests()).leftOver();
+        String staged = staging == null ? null : staging.leftOver();
+        return staged != null ? staged : new WalAudit(world, cluster.manifests()).leftOver();
     }
 
     @Override

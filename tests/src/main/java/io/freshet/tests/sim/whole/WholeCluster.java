@@ -2,6 +2,7 @@
 package io.freshet.tests.sim.whole;
 
 import io.freshet.common.stream.StreamState;
+import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.undo.UndoState;
@@ -22,6 +23,7 @@ import io.freshet.tests.sim.quorum.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -55,6 +57,7 @@ final class WholeCluster implements Cluster {
     private final @Nullable Operator operator;
     private @Nullable FeatureLoad feature;
     private @Nullable UndoLoad undoLoad;
+    private @Nullable StagingNodes staging;
 
     WholeCluster(
             long seed,
@@ -168,6 +171,35 @@ final class WholeCluster implements Cluster {
     @Override
     public UndoState undo() {
         return truth.undo();
+    }
+
+    /** Call it before the run starts. */
+    void enableStaging() {
+        staging = new StagingNodes(this);
+        quorum.ledger.onCommitted(batch -> {
+            CatalogEntries before = catalog();
+            truth.apply(List.of(batch).iterator());
+            if (!catalog().equals(before)) {
+                quorum.time.trace(
+                        quorum.process,
+                        () -> "has the staged objects " + catalog().stagedObjects());
+            }
+        });
+    }
+
+    /** Null in a run without staged objects. */
+    @Nullable
+    StagingNodes staging() {
+        return staging;
+    }
+
+    @Override
+    public Optional<byte[]> stagedCopy(long objectId) {
+        return staging == null ? Optional.empty() : staging.copyOf(objectId);
+    }
+
+    CatalogEntries catalog() {
+        return truth.catalog();
     }
 
     long appliedOffset() {

@@ -58,6 +58,21 @@ public final class WholeSimulation {
         }
     }
 
+    /** A run with long outages of the object store, during which uploads are staged. With even seeds, the observers are broker-only nodes. */
+    public static Outcome runWithStaging(
+            long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        try {
+            WholeCluster cluster = new WholeCluster(seed, QuorumSabotage.NONE, sabotage, states, null, trace);
+            cluster.enableStaging();
+            if (seed % 2 == 0) {
+                cluster.quorum().useBrokerOnlyNodes(states);
+            }
+            return new Course(cluster.quorum(), new RealWorkload(cluster)).run(seed, trace);
+        } finally {
+            states.takeAllBack();
+        }
+    }
+
     static Outcome runWith(
             Consumer<WholeCluster> setup,
             long seed,
