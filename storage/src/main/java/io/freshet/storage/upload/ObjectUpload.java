@@ -60,7 +60,14 @@ final class ObjectUpload {
 
     /** Called when all steps have ended. Releases the batches once no overdue put reads them. */
     void release() {
-        released.whenComplete((nothing, error) -> runs.forEach(run -> run.run().release()));
+        boolean isOverdue = !released.isDone();
+        released.whenComplete((nothing, error) -> {
+            runs.forEach(run -> run.run().release());
+            if (isOverdue) {
+                // The slabs of batches that were evicted meanwhile are idle now, and count against the budget again.
+                parts.memory().evictOverBudget();
+            }
+        });
     }
 
     private CompletableFuture<Void> encodeAndPut(long objectId) {

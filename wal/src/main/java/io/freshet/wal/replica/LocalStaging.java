@@ -197,12 +197,12 @@ public final class LocalStaging implements StagingDisk {
         List<String> names = names();
         Set<Long> held = ids(names, true);
         keptObjects = names.stream().filter(name -> name.endsWith(KEPT)).count();
-        mayHoldObjects = !held.isEmpty() || keptObjects > 0;
         if (held.isEmpty()) {
             for (String history : histories(names)) {
                 parts.disk.delete(history);
             }
         }
+        mayHoldObjects = !held.isEmpty() || keptObjects > 0;
         boolean mayBeOlder = hasOtherHistory(names);
         List<Long> ids = held.stream()
                 .filter(id -> !quorum.isListed.test(id))

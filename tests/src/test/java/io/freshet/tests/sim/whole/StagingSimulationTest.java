@@ -48,6 +48,19 @@ class StagingSimulationTest {
                 .allMatch(what -> counts.of(what) > 0);
     }
 
+    /** 272: a disk error left a history file behind. 299: the buffers of overdue puts exceeded the budget of the tails. */
+    @Test
+    void seedsThatFoundABugFindNone() {
+        try (StatePool states = new StatePool(directory)) {
+            for (long seed : List.of(272L, 299L)) {
+                assertThat(WholeSimulation.runWithStaging(seed, Sabotage.NONE, states, null)
+                                .violation())
+                        .as("bin/freshet-sim --kind staging --seed " + seed)
+                        .isNull();
+            }
+        }
+    }
+
     @Test
     void findsAnObjectThatCountsWithOneCopy() {
         assertThat(firstViolation(5, new Sabotage() {
