@@ -194,7 +194,7 @@ public final class FreshetMeters {
                         freshet_storage_reaper_deleted_total | | Objects deleted
                         freshet_storage_reaper_failed_total | | Failed deletions, which are retried later
                         freshet_storage_staged_bytes | | Bytes of the cluster's data objects that wait for the object store on the disks of nodes
-                        freshet_storage_staged_time_left_seconds | | Time until staged objects fill the first disk to its reserve, at the rate of the last minute; infinite if they do not grow
+                        freshet_storage_staged_time_left_seconds | | Time until the disks accept no more staged objects, at the rate of the last minute; 0 if they accept none, otherwise infinite if the backlog does not grow
                         freshet_storage_damaged_objects | | Data objects that this broker has found to be missing or damaged, up to 1,000
                         freshet_storage_orphans_deleted_total | | Orphaned objects deleted (objects never committed to the metadata)
                         freshet_storage_orphan_slots_deleted_total | | Orphaned S3 WAL slots deleted

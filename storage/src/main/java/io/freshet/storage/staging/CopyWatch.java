@@ -5,8 +5,6 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.StagedObject;
 import io.freshet.wal.replica.StagingDisk;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -45,7 +43,7 @@ public final class CopyWatch implements AutoCloseable {
      * The staged objects of the whole cluster.
      *
      * @param ageMs how long this broker has seen a backlog
-     * @param leftMs the time until the first disk or the number of objects reaches its limit; empty if the backlog does not grow
+     * @param leftMs the time until objects can no longer be staged; empty if they can, and the backlog does not grow
      * @param nodes those whose disks hold it
      */
     public record Backlog(
@@ -100,11 +98,18 @@ public final class CopyWatch implements AutoCloseable {
         samples.removeIf(sample -> nowMs - sample.atMs > WINDOW_MS);
         Sample first = samples.element();
         long spanMs = nowMs - first.atMs;
-        List<Double> left = new ArrayList<>();
-        left.add(spans(StagedWrite.MAX_OBJECTS - all.size(), all.size() - first.objects));
-        rooms.forEach((node, room) ->
-                left.add(spans(room, bytesByNode.getOrDefault(node, 0L) - first.bytesByNode.getOrDefault(node, 0L))));
-        double spans = Collections.min(left);
+        // Two copies suffice, so one full disk of three stops nothing.
+        double diskSpans = rooms.entrySet().stream()
+                .mapToDouble(room -> spans(
+                        room.getValue(),
+                        bytesByNode.getOrDefault(room.getKey(), 0L) - first.bytesByNode.getOrDefault(room.getKey(), 0L)))
+                .sorted()
+                .skip(rooms.size() < StagedWrite.COPIES ? 0 : 1)
+                .findFirst()
+                .orElse(Double.POSITIVE_INFINITY);
+        double spans = backlog.stagingFailure().isPresent()
+                ? 0
+                : Math.min(diskSpans, spans(StagedWrite.MAX_OBJECTS - all.size(), all.size() - first.objects));
         return new Backlog(
                 all.size(),
                 all.stream().mapToLong(StagedObject::sizeBytes).sum(),

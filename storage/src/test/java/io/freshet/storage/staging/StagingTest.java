@@ -186,8 +186,22 @@ class StagingTest {
 
         assertThatThrownBy(() -> put(201, false)).hasMessageContaining("has reached its reserve");
         assertThat(cluster.node(1).upload.stagingFailure()).isPresent();
+        cluster.sim.advance(90_000);
+        assertThat(cluster.node(1).copies.backlog().leftMs()).hasValue(0);
         assertUploadedAfterRecovery();
         assertThat(cluster.node(1).upload.stagingFailure()).isEmpty();
+    }
+
+    @Test
+    void oneFullDiskOfThreeDoesNotShortenTheTimeThatIsLeft() {
+        sizeBytes = 1000;
+        cluster.storeState = StoreState.REJECTS;
+        cluster.nodes.values().forEach(node -> node.disk.capacityBytes = node.id == 3 ? 10_000 : 200_000);
+        for (long id = 1; id <= 80; id++) {
+            cluster.sim.advance(1_000 - put(id, false));
+        }
+
+        assertThat(cluster.node(2).copies.backlog().leftMs().orElseThrow()).isBetween(110_000L, 130_000L);
     }
 
     @Test
