@@ -102,7 +102,8 @@ public final class CopyWatch implements AutoCloseable {
         double diskSpans = rooms.entrySet().stream()
                 .mapToDouble(room -> spans(
                         room.getValue(),
-                        bytesByNode.getOrDefault(room.getKey(), 0L) - first.bytesByNode.getOrDefault(room.getKey(), 0L)))
+                        bytesByNode.getOrDefault(room.getKey(), 0L)
+                                - first.bytesByNode.getOrDefault(room.getKey(), 0L)))
                 .sorted()
                 .skip(rooms.size() < StagedWrite.COPIES ? 0 : 1)
                 .findFirst()

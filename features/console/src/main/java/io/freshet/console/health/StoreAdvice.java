@@ -13,7 +13,7 @@ final class StoreAdvice {
     private static final String FIX = "Check the store, the access to it, and the errors in the broker logs. ";
     private static final String DISKS = "Keep all disks, because they hold the records that are not uploaded";
     private static final String KEEP_RUNNING = FIX
-            + "Do not stop a broker until the store works: its partitions could stay offline, and it may not start again. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair";
+            + "Do not stop a broker until the store works: its partitions could stay offline, and it may not start again. Only if its static access key was revoked, stop one broker at a time, and start it with a valid key. If the store has lost objects, check its lifecycle rules, and run bin/freshet storage repair";
     private static final String KEEP_DISKS = FIX
             + "Nodes still start, and partitions still fail over. Older records, and the groups and transactions of a stopped broker, may wait for the store. "
             + DISKS;

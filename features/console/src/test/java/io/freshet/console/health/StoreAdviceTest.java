@@ -30,7 +30,7 @@ class StoreAdviceTest {
         List<Problem> all = StoreAdvice.reconcile(List.of(
                 TOLERATED, StoreAdvice.problem(3, "gets no response", false), NEEDS_RESTART, ClusterChecks.noLeader()));
         assertThat(all).allSatisfy(problem -> assertThat(problem.advice()).doesNotContainIgnoringCase("restart"));
-        assertThat(all.get(0).advice()).contains("Do not stop a broker");
+        assertThat(all.get(0).advice()).contains("Do not stop a broker", "start it with a valid key");
         assertThat(all).as("a stopped voter should be started").contains(ClusterChecks.noLeader());
     }
 }
