@@ -96,7 +96,8 @@ final class ReplicaProtocol {
                     List.of(request(LIST, wal).writeBoolean(fences).written()),
                     in -> new Contents(
                             STANDINGS.get(in.readByte()),
-                            in.readMap(WireReader::readUnsigned, WireReader::readUnsigned)));
+                            in.readMap(WireReader::readUnsigned, WireReader::readUnsigned),
+                            in.remaining() > 0 ? in.readUnsigned() : 0));
         }
 
         @Override
@@ -179,7 +180,8 @@ final class ReplicaProtocol {
                 case LIST ->
                     replica.list(key(in), in.readBoolean())
                             .thenApply(contents -> out.writeByte(STANDINGS.indexOf(contents.standing()))
-                                    .writeMap(contents.sizes(), WireWriter::writeUnsigned, WireWriter::writeUnsigned));
+                                    .writeMap(contents.sizes(), WireWriter::writeUnsigned, WireWriter::writeUnsigned)
+                                    .writeUnsigned(contents.fencedMs()));
                 case CheckpointProtocol.PUT, CheckpointProtocol.GET ->
                     CheckpointProtocol.serve(type, in, out, checkpoints);
                 case READ -> replica.read(key(in), in.readLong()).thenApply(bytes -> out.writeRaw(List.of(bytes)));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The memory of a replica: its index and its fences. Neither is stored. The index is recovered from the files, and a fence need not outlive
@@ -32,6 +33,7 @@ final class Incarnation {
     private static final class Wal {
         private final NavigableMap<Long, SlotFile.Location> slots = new TreeMap<>();
         private boolean isFenced;
+        private long fencedAtNs;
     }
 
     private Incarnation(LocalReplica.Parts parts, String diskId) {
@@ -127,10 +129,14 @@ final class Incarnation {
 
     Replica.Contents list(Replica.Key key, boolean fences) {
         Wal wal = wal(key);
-        wal.isFenced |= fences;
+        long nowNs = parts.clock().nanoTime();
+        if (!wal.isFenced) {
+            wal.isFenced = fences;
+            wal.fencedAtNs = nowNs;
+        }
         Map<Long, Long> sizes = new HashMap<>();
         wal.slots.forEach((number, location) -> sizes.put(number, (long) location.sizeBytes()));
-        return new Replica.Contents(standing(key.mark()), sizes);
+        return new Replica.Contents(standing(key.mark()), sizes, TimeUnit.NANOSECONDS.toMillis(nowNs - wal.fencedAtNs));
     }
 
     private Replica.Standing standing(String recorded) {

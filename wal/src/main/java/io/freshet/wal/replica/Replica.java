@@ -56,8 +56,15 @@ public interface Replica {
      */
     record Status(String mark, String rack, boolean isSaturated, boolean isLeaving) {}
 
-    /** @param sizes the size of each slot */
-    record Contents(Standing standing, Map<Long, Long> sizes) {}
+    /**
+     * @param sizes the size of each slot
+     * @param fencedMs how long ago this incarnation was first fenced; 0 if it was not
+     */
+    record Contents(Standing standing, Map<Long, Long> sizes, long fencedMs) {
+        public Contents(Standing standing, Map<Long, Long> sizes) {
+            this(standing, sizes, 0);
+        }
+    }
 
     /** How reliably a replica knows the slots that it confirmed under a mark. */
     enum Standing {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Fences the replicas of a WAL, and applies {@link EndProof} to their responses. Used by tasks only. */
 final class ReplicaFences {
-    /** How long a takeover waits for a replica before it relies on the stamps of the others. */
+    /** How long a takeover waits for a replica before it relies on the stamps of the others. Earlier attempts of any broker count. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long POLL_MS = 250;
@@ -59,6 +59,10 @@ final class ReplicaFences {
             if (ended.isDone() && (contents == null || contents.standing() == Replica.Standing.RESTARTED)) {
                 await(place.fenceAgain());
             }
+        }
+
+        boolean isOld() {
+            return contents != null && TimeUnit.MILLISECONDS.toNanos(contents.fencedMs()) >= WAIT_NS;
         }
 
         /** A replica whose copy has proved to be corrupt or missing is damaged, even if it has not noticed that. */
@@ -108,19 +112,24 @@ final class ReplicaFences {
             absent = List.of();
             return CompletableFuture.completedFuture(!slots.hasData(slot));
         }
-        boolean hasWaited = parts.clock().nanoTime() - beganAtNs >= WAIT_NS;
+        long elapsedNs = parts.clock().nanoTime() - beganAtNs;
+        boolean hasRetried = elapsedNs >= WAIT_NS;
+        // The absent node may just have returned, so each attempt lets it respond.
+        boolean hasWaited = hasRetried
+                || (elapsedNs >= TimeUnit.MILLISECONDS.toNanos(POLL_MS)
+                        && fences.stream().anyMatch(Fence::isOld));
         if (hasWaited && proof.isComplete()) {
             absent = proof.absent();
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Void> responses = responses();
-        if (responses.isDone() && (hasWaited || !proof.mayComplete())) {
+        if (responses.isDone() && (hasRetried || !proof.mayComplete())) {
             return CompletableFuture.failedFuture(
                     unknownEnd(proof.remedy(ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot))));
         }
         CompletableFuture<Void> round = responses.isDone() ? new CompletableFuture<>() : responses;
         Scheduler.Cancellable timer = parts.retries().after(POLL_MS, () -> {
-            if (!hasWaited && !round.isDone()) {
+            if (!hasRetried && !round.isDone()) {
                 fences.forEach(Fence::retryIfUndecided);
             }
             round.complete(null);

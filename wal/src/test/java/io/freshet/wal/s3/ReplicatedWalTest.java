@@ -226,6 +226,22 @@ class ReplicatedWalTest {
     }
 
     @Test
+    void theWaitOfAnEarlierAttemptCounts() {
+        writeTwoSlots();
+        voters.stamp(stamps);
+        voters.down.addAll(List.of(0, 1));
+        assertThatThrownBy(this::takeOver).hasMessageContaining("cannot prove");
+        runtime.advance(5_000);
+        voters.down.remove(1);
+        voters.start(1, "");
+        voters.stamp(stamps);
+        var takeover = cluster.takeOver(List.of());
+        runtime.advance(1_000);
+        assertThat(takeover).isCompleted();
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(2);
+    }
+
+    @Test
     void aVoterThatReturnsDuringTheWaitEndsIt() {
         writeTwoSlots();
         voters.stamp(stamps);
