@@ -100,11 +100,14 @@ public final class StorageWiring {
     /**
      * Removes the time limit of {@link #retried}, for a start that does not wait for the store.
      *
-     * @param hasWorked whether this process has used the store, so that a missing bucket or permission is an outage too
+     * @param isOutage whether a failed step is retried
      */
-    public void retryIndefinitely(boolean hasWorked) {
-        isOutage = error -> StoreWait.isTransient(error)
-                || (hasWorked && (error.kind() == ErrorKind.MISSING || error.kind() == ErrorKind.DENIED));
+    public void retryIndefinitely(Predicate<FreshetException> isOutage) {
+        this.isOutage = isOutage;
+    }
+
+    public static boolean isTransient(FreshetException error) {
+        return StoreWait.isTransient(error);
     }
 
     public void stopRetrying() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes on the replicated WAL stop, crash and start while the object store does not respond. */
+/** Three nodes on the replicated WAL stop, crash and start while the object store does not respond, and then denies access. */
 @Slow.Cluster
 @Slow.Storage
 class StoreOutageST {
@@ -67,11 +67,13 @@ class StoreOutageST {
 
                 nodes.kill(2); // node 1 is now needed as a voter and as a replica
                 consumeNewRecords(consumer);
+                await().atMost(TIMEOUT).until(() -> stagedBytes(nodes) > 0);
+                cluster.s3()
+                        .inject(Fault.DENIED); // neither the checks of node 1 nor those of node 2 may stop their node
                 nodes.start(2);
                 cluster.awaitWhole();
                 consumeNewRecords(consumer);
 
-                await().atMost(TIMEOUT).until(() -> stagedBytes(nodes) > 0);
                 cluster.s3().heal();
                 for (int id : List.of(1, 2)) {
                     await().atMost(TIMEOUT)

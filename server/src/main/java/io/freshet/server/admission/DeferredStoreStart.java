@@ -13,6 +13,7 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
+import io.freshet.server.StorageWiring;
 import io.freshet.server.StorageWiring.OpenedStore;
 import java.time.Duration;
 import java.util.Objects;
@@ -50,12 +51,13 @@ final class DeferredStoreStart implements StoreStart {
     private @Nullable StoreMark assumed;
 
     private volatile @Nullable OpenedStore verified;
+    private volatile boolean hasMetOutage;
 
     DeferredStoreStart(Parts parts) {
         this.parts = parts;
         this.gate =
                 new GatedStore(ObjectStores.address(parts.config().storageUri()).name(), this::verifiedStore);
-        parts.wiring().retryIndefinitely(parts.isRejoining());
+        parts.wiring().retryIndefinitely(this::isOutage);
         parts.opened().add("object store", () -> {
             stop();
             opening.thenAccept(OpenedStore::close);
@@ -66,6 +68,24 @@ final class DeferredStoreStart implements StoreStart {
     /** Whether a broker can start without the store. WAL stores are bound to the store's identity, so they need it. */
     static boolean suits(WalSettings wal) {
         return wal.isReplicatedByDefault() && wal.uris().all().isEmpty();
+    }
+
+    /** A missing bucket or permission is a mistake in this node's configuration, unless something shows that the store has failed. */
+    private boolean isOutage(FreshetException error) {
+        if (StorageWiring.isTransient(error)) {
+            hasMetOutage = true;
+            return true;
+        }
+        if (error.kind() != ErrorKind.MISSING && error.kind() != ErrorKind.DENIED) {
+            return false;
+        }
+        hasMetOutage = hasMetOutage
+                || parts.isRejoining()
+                || !Waiting.indefinitely("the metadata", loaded)
+                        .catalog()
+                        .stagedObjects()
+                        .isEmpty();
+        return hasMetOutage;
     }
 
     private void check() {
