@@ -88,7 +88,7 @@ record StagingWiring(StagingStore store, UploadTarget target) {
                 new ReplicaDirectory(directory),
                 config.kafka().rack().orElse(""),
                 () -> roomBytes(directory),
-                replica::isLeaving,
+                replica::rejectsStaging,
                 () -> new StagingHistory(
                         node.clusterId(), directoryId, node.image().offset()),
                 thread));

@@ -100,12 +100,14 @@ public final class ReplicaDeparture {
             List<Integer> owners =
                     ReplicaMembers.ownersUsing(config.nodeId(), node.manifests().wals());
             long nowNs = clock.nanoTime();
-            Optional<String> obstacle = othersStay.getNow(true)
-                    ? obstacle(owners, nowNs, deadlineNs)
-                    : Optional.of("fewer than two other replicas are available");
             if (owners.isEmpty() && isCurrent) {
                 return awaitStaged(Math.min(deadlineNs - nowNs, STAGED_WAIT_NS) + nowNs);
             }
+            if (!othersStay.getNow(true)) {
+                replica.markIndispensable(); // otherwise, the handover could stage nothing
+                return Optional.of("fewer than two other replicas are available");
+            }
+            Optional<String> obstacle = obstacle(owners, nowNs, deadlineNs);
             if (obstacle.isPresent()) {
                 return obstacle;
             }

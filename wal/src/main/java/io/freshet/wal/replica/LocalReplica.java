@@ -43,6 +43,7 @@ public final class LocalReplica implements Replica {
     private volatile @Nullable FreshetException failure;
     private volatile long diskBytes;
     private volatile boolean isLeaving;
+    private volatile boolean isIndispensable;
     private volatile @Nullable StagingDisk staging;
 
     /**
@@ -246,6 +247,16 @@ public final class LocalReplica implements Replica {
 
     public boolean isLeaving() {
         return isLeaving;
+    }
+
+    /** The node leaves, but too few others stay for its disk to be discarded. */
+    public void markIndispensable() {
+        isIndispensable = true;
+    }
+
+    /** Whether the disk must not receive staged objects, because it may be discarded after the shutdown. */
+    public boolean rejectsStaging() {
+        return isLeaving && !isIndispensable;
     }
 
     /** Whether the disk may hold slots, even if the replica is not open yet. Blocks briefly. */
