@@ -119,4 +119,9 @@ public interface StreamMetadata {
     default CompletableFuture<Void> mirrored() {
         return CompletableFuture.completedFuture(null);
     }
+
+    /** As {@link #mirrored}, but does not wait for a slow object store. */
+    default CompletableFuture<Void> mirroredBriefly() {
+        return mirrored();
+    }
 }

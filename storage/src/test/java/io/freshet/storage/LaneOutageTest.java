@@ -91,6 +91,14 @@ class LaneOutageTest {
     }
 
     @Test
+    void aBrokerThatCanStageDoesNotWaitForASlowMirror() {
+        fixture.canStage = true;
+        fixture.metadata.delayMirror();
+        fixture.sim.advance(3_000);
+        assertHasEverything();
+    }
+
+    @Test
     void rejectsAppendsUntilTheLaneHasCaughtUp() {
         fixture.sim.advance(2_000);
         fixture.wal(0).setOutage(false);

@@ -142,6 +142,11 @@ public record QuorumMetadata(MetadataNode node, LongConsumer unreadable) impleme
     }
 
     @Override
+    public CompletableFuture<Void> mirroredBriefly() {
+        return node.mirroredBriefly();
+    }
+
+    @Override
     public boolean isObjectKnown(long objectId) {
         return node.manifests().isObjectKnown(objectId);
     }

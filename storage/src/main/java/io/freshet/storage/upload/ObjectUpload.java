@@ -8,6 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentCommit;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
+import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.UploadTarget;
 import io.freshet.storage.format.EncodedObject;
 import io.freshet.storage.format.ObjectEncoder;
@@ -198,10 +199,12 @@ final class ObjectUpload {
             return CompletableFuture.completedFuture(null);
         }
         // No WAL has these appends, so a restored quorum finds them only through the commit.
+        // A broker that stages objects relies on the nodes' disks anyway.
+        StreamMetadata metadata = parts.storage().metadata();
         return retries.untilDone(
                         "wait for the metadata mirror",
                         error -> false,
-                        parts.storage().metadata()::mirrored)
+                        parts.target().survivesOutages() ? metadata::mirroredBriefly : metadata::mirrored)
                 .thenComposeAsync(
                         mirrored -> WaitingAppends.acknowledge(
                                 accepted, parts.storage().scheduler()),

@@ -420,6 +420,11 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
     }
 
     @Override
+    public CompletableFuture<Void> mirroredBriefly() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public CompletableFuture<Void> forgetObjects(List<Long> objectIds) {
         return transport.send("forget", () -> {
             synchronized (this) {

@@ -45,6 +45,8 @@ public final class StorageFixture {
     public final Map<Long, TestOwner> owners = new TreeMap<>();
     public StorageConfig config;
     public boolean immediateWal = true;
+
+    public boolean canStage;
     public boolean flushesAutomatically;
     /** How many times a failed lane cannot be opened again before it can; below 0: lanes stay failed. */
     public int failingReopens = -1;
@@ -161,7 +163,18 @@ public final class StorageFixture {
     public StreamStorage start() {
         brokerEpoch++;
         metadata.registerBroker(BROKER_ID, brokerEpoch);
-        storage = StreamStorage.open(config, parts(), checkpointNodes, UploadTarget.of(parts().objectStore()));
+        UploadTarget bucket = UploadTarget.of(parts().objectStore());
+        storage = StreamStorage.open(config, parts(), checkpointNodes, new UploadTarget() {
+            @Override
+            public Put put(long objectId, List<ByteBuffer> body, BooleanSupplier isUrgent) {
+                return bucket.put(objectId, body, isUrgent);
+            }
+
+            @Override
+            public boolean survivesOutages() {
+                return canStage;
+            }
+        });
         if (!immediateWal && flushesAutomatically) {
             for (FakeWal wal : List.copyOf(wals)) {
                 sim.scheduleRepeatedly(3, () -> wal.flush(random.nextInt(6)));
