@@ -81,11 +81,12 @@ final class DeferredStoreStart implements StoreStart {
         }
         hasMetOutage = hasMetOutage
                 || parts.isRejoining()
-                || !Waiting.indefinitely("the metadata", loaded)
-                        .catalog()
-                        .stagedObjects()
-                        .isEmpty();
+                || isStaging(Waiting.indefinitely("the metadata", loaded));
         return hasMetOutage;
+    }
+
+    private static boolean isStaging(MetadataNode metadata) {
+        return !metadata.catalog().stagedObjects().isEmpty();
     }
 
     private void check() {
@@ -130,7 +131,9 @@ final class DeferredStoreStart implements StoreStart {
         VerifiedStoreFile.of(parts.config()).set(suits(wal));
         Optional<StoreMark> known = MemberState.store(metadata.manifests().members());
         if (suits(wal) && known.isPresent()) {
-            Waiting.forAMoment(GRACE, passed);
+            if (!isStaging(metadata)) {
+                Waiting.forAMoment(GRACE, passed);
+            }
             if (assume(known.get())) {
                 ProxyFallback.decide(known.get()::isOfEarlierRelease);
                 LOG.warn(
