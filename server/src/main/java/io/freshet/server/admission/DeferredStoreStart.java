@@ -79,9 +79,7 @@ final class DeferredStoreStart implements StoreStart {
         if (error.kind() != ErrorKind.MISSING && error.kind() != ErrorKind.DENIED) {
             return false;
         }
-        hasMetOutage = hasMetOutage
-                || parts.isRejoining()
-                || isStaging(Waiting.indefinitely("the metadata", loaded));
+        hasMetOutage = hasMetOutage || parts.isRejoining() || isStaging(Waiting.indefinitely("the metadata", loaded));
         return hasMetOutage;
     }
 

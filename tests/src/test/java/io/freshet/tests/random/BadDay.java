@@ -218,7 +218,7 @@ public final class BadDay {
             int rowsOfOneBroker = pauses.rows().size() / plan.brokers();
             report.atMost(
                     "ms by which a pause of " + name + " exceeds Kafka's",
-                    counted.excessMs(kafka, plan.dependsOnPlacement() ? rowsOfOneBroker : 0),
+                    counted.excessMs(kafka, plan.brokersDependingOnPlacement() * rowsOfOneBroker),
                     MAX_EXCESS_MS);
         }
     }

@@ -133,10 +133,20 @@ record DayPlan(long seed, int nodes, boolean hasDedicatedControllers, boolean ha
                 .toList();
     }
 
-    /** Whether it depends on the placement how many partitions lose two replicas. */
-    boolean dependsOnPlacement() {
-        return brokers() > replicationFactor()
-                && events.stream().mapToInt(event -> event.ranks.size()).sum() > 1;
+    /**
+     * For how many brokers it depends on the placement whether their partitions lose two replicas. Each failed broker after the first can
+     * complete such a pair.
+     */
+    int brokersDependingOnPlacement() {
+        if (brokers() <= replicationFactor()
+                || events.stream().mapToInt(event -> event.ranks.size()).sum() < 2) {
+            return 0;
+        }
+        long failed = events.stream()
+                .filter(event ->
+                        (event.kind.isOfProcess() || event.kind == Kind.FULL_DISK) && isBroker(event.ranks.get(0)))
+                .count();
+        return (int) Math.max(1, failed - 1);
     }
 
     /** Whether a broker is frozen, and another fault makes the clients refresh their metadata. */
