@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -83,6 +84,32 @@ class StoreOutageST {
                 consumeNewRecords(consumer);
                 workload.verify(); // reads everything again
             }
+        }
+    }
+
+    @Test
+    @LongRun
+    void aHandoverNeedsNoStoreWhenTwoOfThreeNodesStop() throws Exception {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 3, Map.of("broker.session.timeout.ms", "10000"));
+                Workload workload = cluster.clients()
+                        .workload(cluster.createTopic("orders", 6))
+                        .producers(1, 100)
+                        .start()) {
+            Cluster nodes = cluster.nodes();
+            workload.awaitProgress();
+            FaultErrors.LOST_STORE.allow();
+            cluster.s3().inject(Fault.HANGS);
+            CompletableFuture<Void> first = CompletableFuture.runAsync(() -> nodes.stop(1));
+            nodes.stop(2);
+            first.get();
+            // The node that exits first takes the quorum from the other.
+            assertThat(nodes.log(1) + nodes.log(2)).contains("Handed over all partitions");
+
+            nodes.start(1);
+            nodes.start(2);
+            cluster.s3().heal();
+            workload.awaitProgress();
+            workload.verify();
         }
     }
 
