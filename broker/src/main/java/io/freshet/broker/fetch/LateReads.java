@@ -3,19 +3,23 @@ package io.freshet.broker.fetch;
 
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.storage.StreamLog.StreamRead;
-import java.util.function.BooleanSupplier;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The reads of one pass of a {@link PendingFetch} that did not complete at once. The records that a fetch has read keep their blocks in
  * the cache, and its other reads may be waiting for that memory. A fetch that has records therefore abandons its reads if none of them
- * completes for {@value #STALL_MS} ms. Thread-safe.
+ * completes for {@value #STALL_MS} ms. So does a fetch whose other partitions have received records meanwhile, which an outage of the
+ * object store must not delay. Thread-safe.
  */
 final class LateReads {
     static final int STALL_MS = 1_000;
 
     private final Scheduler scheduler;
-    private final BooleanSupplier hasRecords;
+    private final List<PartitionFetch> partitions;
+    private final Set<PartitionFetch> reading = new HashSet<>();
     private final Runnable onAbandoned;
 
     /** Includes one for the pass itself, until {@link #endPass}. */
@@ -25,13 +29,14 @@ final class LateReads {
     private boolean isAbandoned;
     private Scheduler.@Nullable Cancellable timer;
 
-    LateReads(Scheduler scheduler, BooleanSupplier hasRecords, Runnable onAbandoned) {
+    LateReads(Scheduler scheduler, List<PartitionFetch> partitions, Runnable onAbandoned) {
         this.scheduler = scheduler;
-        this.hasRecords = hasRecords;
+        this.partitions = partitions;
         this.onAbandoned = onAbandoned;
     }
 
-    synchronized void add() {
+    synchronized void add(PartitionFetch partition) {
+        reading.add(partition);
         outstanding++;
     }
 
@@ -41,6 +46,7 @@ final class LateReads {
         synchronized (this) {
             if (!isAbandoned) {
                 partition.takeLate(read, failure, minOneBatch);
+                reading.remove(partition);
                 hasProgressed = true;
                 return countDown();
             }
@@ -80,10 +86,14 @@ final class LateReads {
         if (outstanding == 0) {
             return false;
         }
-        isAbandoned = !hasProgressed && hasRecords.getAsBoolean();
+        isAbandoned = !hasProgressed && partitions.stream().anyMatch(this::hasRecords);
         if (!isAbandoned) {
             watch();
         }
         return isAbandoned;
+    }
+
+    private boolean hasRecords(PartitionFetch partition) {
+        return partition.sizeBytes() > 0 || (!reading.contains(partition) && partition.hasMore());
     }
 }

@@ -153,9 +153,9 @@ final class PendingFetch implements FetchSource.Listener {
             read.whenComplete((bytes, failure) -> partition.take(bytes, failure, minOneBatch));
             return partition.sizeBytes() - before;
         }
-        LateReads late = lateReads != null ? lateReads : new LateReads(scheduler, () -> sizeBytes() > 0, this::finish);
+        LateReads late = lateReads != null ? lateReads : new LateReads(scheduler, partitions, this::finish);
         lateReads = late;
-        late.add();
+        late.add(partition);
         limits.memory().expect(roomBytes);
         read.whenComplete((bytes, failure) -> {
             limits.memory().expect(-roomBytes);

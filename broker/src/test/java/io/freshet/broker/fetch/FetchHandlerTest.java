@@ -574,6 +574,28 @@ class FetchHandlerTest {
     }
 
     @Test
+    void aStalledReadDoesNotHideTheNewRecordsOfOtherPartitions() {
+        ScriptedPartition cold = partitions.open("cold");
+        ScriptedPartition live = partitions.open("live");
+        cold.holdsReads = true;
+        cold.add(batch(0, 1)).advance();
+        Map<TopicPartition, PartitionData> wanted = new LinkedHashMap<>();
+        List.of(cold, live).forEach(partition -> wanted.put(partition.id().topicPartition(), from(partition, 0, 1 << 10)));
+        FakeRequest first = send(fetch(1, wanted));
+        scheduler.advance(LateReads.STALL_MS);
+        assertThat(first.hasResponse()).isFalse();
+
+        live.add(batch(0, 1)).advance();
+        scheduler.advance(LateReads.STALL_MS);
+        assertThat(first.hasResponse()).isTrue();
+        FakeRequest second = send(fetch(1, wanted));
+        scheduler.advance(LateReads.STALL_MS);
+        cold.releaseReads();
+
+        assertRecords(second.response(FetchResponse.class).data().responses().get(1).partitions().get(0), 1);
+    }
+
+    @Test
     void reportsWhatIsWrongWithARequest() {
         ScriptedPartition partition = partitions.open("a");
         partition.leaderEpoch = 5;
