@@ -580,7 +580,8 @@ class FetchHandlerTest {
         cold.holdsReads = true;
         cold.add(batch(0, 1)).advance();
         Map<TopicPartition, PartitionData> wanted = new LinkedHashMap<>();
-        List.of(cold, live).forEach(partition -> wanted.put(partition.id().topicPartition(), from(partition, 0, 1 << 10)));
+        List.of(cold, live)
+                .forEach(partition -> wanted.put(partition.id().topicPartition(), from(partition, 0, 1 << 10)));
         FakeRequest first = send(fetch(1, wanted));
         scheduler.advance(LateReads.STALL_MS);
         assertThat(first.hasResponse()).isFalse();
@@ -592,7 +593,14 @@ class FetchHandlerTest {
         scheduler.advance(LateReads.STALL_MS);
         cold.releaseReads();
 
-        assertRecords(second.response(FetchResponse.class).data().responses().get(1).partitions().get(0), 1);
+        assertRecords(
+                second.response(FetchResponse.class)
+                        .data()
+                        .responses()
+                        .get(1)
+                        .partitions()
+                        .get(0),
+                1);
     }
 
     @Test

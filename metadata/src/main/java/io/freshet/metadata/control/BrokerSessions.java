@@ -7,10 +7,13 @@ import io.freshet.common.runtime.Clock;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
@@ -41,6 +44,9 @@ final class BrokerSessions {
     /** How long a late heartbeat counts as a sign of overload. */
     private static final long OVERLOAD_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A broker that has not applied a change after this time lags, for example because its disk is slow. */
+    private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Clock clock;
     private final long sessionNs;
     private final Map<Integer, Session> sessions = new HashMap<>();
@@ -67,6 +73,9 @@ final class BrokerSessions {
         private long overloadedUntilNs;
         private boolean hasHeartbeat;
         private boolean isExpired;
+        private long awaitedOffset = -1;
+        private long awaitedSinceNs;
+        private boolean isLagging;
 
         Session(long brokerEpoch, long lastContactNs) {
             this.brokerEpoch = brokerEpoch;
@@ -146,6 +155,27 @@ final class BrokerSessions {
                     ErrorKind.UNAVAILABLE, "The session of broker " + brokerId + " may have ended; retry");
         }
         return true;
+    }
+
+    /** Compares the offset in a broker's heartbeat with the controller's offset at an earlier one. */
+    synchronized void noteProgress(int brokerId, long brokerEpoch, long brokerOffset, long ownOffset) {
+        Session session = session(brokerId, brokerEpoch);
+        long nowNs = clock.nanoTime();
+        boolean isOverdue = nowNs - session.awaitedSinceNs >= MAX_LAG_NS;
+        if (brokerOffset < session.awaitedOffset) {
+            session.isLagging |= isOverdue;
+            return;
+        }
+        session.isLagging &= isOverdue && brokerOffset < ownOffset;
+        session.awaitedOffset = ownOffset;
+        session.awaitedSinceNs = nowNs;
+    }
+
+    /** The brokers that would learn late of a partition that fails over to them. */
+    synchronized Set<Integer> lagging() {
+        return sessions.keySet().stream()
+                .filter(id -> Objects.requireNonNull(sessions.get(id)).isLagging)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -214,7 +214,7 @@ public final class ControllerMaintenance {
         }
         planned = present;
         isPlanning = true;
-        queue.submit(now -> Decision.of(FailoverPlanner.of(now).plan(), true));
+        queue.submit(now -> Decision.of(FailoverPlanner.of(now).plan(sessions.lagging()), true));
         queue.submit(now -> Decision.of(ReassignmentPlanner.of(now).plan(), true))
                 .whenComplete((done, error) -> {
                     isPlanning = false;
@@ -259,6 +259,7 @@ public final class ControllerMaintenance {
         if (!sessions.renew(known.id(), known.epoch())) {
             return proven(lastContactNs).thenApply(proven -> over());
         }
+        sessions.noteProgress(known.id(), known.epoch(), heartbeat.appliedOffset(), state.appliedOffset());
         if (mayProbe(state)) {
             withRevocationsLater(present -> present.onHeartbeat(known));
         }

@@ -79,8 +79,16 @@ final class FailoverPlanner {
         int target(Uuid topicId, int partition);
     }
 
-    /** The next batch of changes; empty if there is nothing that can be done now. */
     List<ApiMessageAndVersion> plan() {
+        return plan(Set.of());
+    }
+
+    /**
+     * The next batch of changes; empty if there is nothing that can be done now.
+     *
+     * @param lagging brokers that take over only if no others can
+     */
+    List<ApiMessageAndVersion> plan(Set<Integer> lagging) {
         if (standings.values().stream().noneMatch(BrokerEligibility::isGone)) {
             return List.of();
         }
@@ -88,7 +96,11 @@ final class FailoverPlanner {
         if (orphans.isEmpty()) {
             return List.of();
         }
-        PartitionDistributor spread = new PartitionDistributor(takers(), LeaderMoves.ledCounts(image));
+        List<Integer> takers = takers();
+        List<Integer> prompt =
+                takers.stream().filter(id -> !lagging.contains(id)).toList();
+        PartitionDistributor spread =
+                new PartitionDistributor(prompt.isEmpty() ? takers : prompt, LeaderMoves.ledCounts(image));
         if (spread.size() == 0) {
             return List.of();
         }

@@ -51,6 +51,20 @@ class BrokerSessionsTest {
     }
 
     @Test
+    void aBrokerLagsWhileItNeedsMoreThanASecondForAChange() {
+        sessions.begin(PRESENT, OptionalLong.empty());
+        for (long offset = 10; offset < 20; offset++) {
+            sessions.noteProgress(1, EPOCH, offset - 1, offset);
+            sessions.noteProgress(2, EPOCH, offset - 4, offset);
+            pass(500);
+        }
+        assertThat(sessions.lagging()).containsExactly(2);
+
+        sessions.noteProgress(2, EPOCH, 20, 20);
+        assertThat(sessions.lagging()).isEmpty();
+    }
+
+    @Test
     void theSilenceBeforeTheElectionCounts() {
         long lastContactNs = clock.nanoTime();
         pass(1_500);

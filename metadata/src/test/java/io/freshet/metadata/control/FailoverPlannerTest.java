@@ -121,6 +121,10 @@ class FailoverPlannerTest {
         }
 
         List<ApiMessageAndVersion> plan(int maxBytes) {
+            return plan(maxBytes, Set.of());
+        }
+
+        List<ApiMessageAndVersion> plan(int maxBytes, Set<Integer> lagging) {
             return new FailoverPlanner(
                             image,
                             standings,
@@ -128,7 +132,7 @@ class FailoverPlannerTest {
                                     topic + "-" + partition, PendingReassignment.NONE),
                             topic -> laneChanges.contains(topic) ? CHANGE_OFFSET : -1,
                             maxBytes)
-                    .plan();
+                    .plan(lagging);
         }
 
         void apply(List<ApiMessageAndVersion> records) {
@@ -169,6 +173,35 @@ class FailoverPlannerTest {
                     : !lanes.get(0).equals("block");
             return isShared && (!laneChanges.contains(id) || broker.settledOffset() >= CHANGE_OFFSET);
         }
+    }
+
+    @Test
+    void laggingBrokersTakeOverOnlyIfNoOthersCan() {
+        int avoided = 0;
+        for (int run = 0; run < 200; run++) {
+            Drawn cluster = new Drawn(SEED + run);
+            cluster.pendingReassignments.clear();
+            List<ApiMessageAndVersion> usual = cluster.plan(Integer.MAX_VALUE);
+            assertThat(cluster.plan(Integer.MAX_VALUE, cluster.standings.keySet()))
+                    .isEqualTo(usual);
+            List<Integer> leaders = newLeaders(usual);
+            if (leaders.size() > 1) {
+                assertThat(newLeaders(cluster.plan(Integer.MAX_VALUE, Set.of(leaders.get(0)))))
+                        .isNotEmpty()
+                        .doesNotContain(leaders.get(0));
+                avoided++;
+            }
+        }
+        assertThat(avoided).isGreaterThan(10);
+    }
+
+    private static List<Integer> newLeaders(List<ApiMessageAndVersion> records) {
+        return records.stream()
+                .map(ApiMessageAndVersion::message)
+                .filter(PartitionChangeRecord.class::isInstance)
+                .map(change -> ((PartitionChangeRecord) change).leader())
+                .distinct()
+                .toList();
     }
 
     @Test
