@@ -6,7 +6,7 @@ import io.freshet.objectstore.ObjectStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Where uploads write their data objects. Thread-safe; never blocks. */
 public interface UploadTarget {
@@ -16,8 +16,16 @@ public interface UploadTarget {
      */
     record Put(CompletableFuture<Void> durable, CompletableFuture<?> released) {}
 
-    /** @param isUrgent whether a handover waits for the object at present */
-    Put put(long objectId, List<ByteBuffer> body, BooleanSupplier isUrgent);
+    /** What waits for an upload. */
+    enum Waiter {
+        NONE,
+        /** The WAL is filling up or has lost a copy. */
+        WAL,
+        HANDOVER
+    }
+
+    /** @param waiter may change while the put is in flight */
+    Put put(long objectId, List<ByteBuffer> body, Supplier<Waiter> waiter);
 
     /** Whether puts can succeed during an outage of the object store. */
     default boolean survivesOutages() {
@@ -25,7 +33,7 @@ public interface UploadTarget {
     }
 
     static UploadTarget of(ObjectStore store) {
-        return (objectId, body, isUrgent) -> {
+        return (objectId, body, waiter) -> {
             CompletableFuture<Void> put = store.put(ObjectKeys.dataKey(objectId), body);
             return new Put(put, put);
         };

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +28,9 @@ public final class StagingUploads implements UploadTarget, AutoCloseable {
     static final long URGENT_MS = 400;
 
     private static final long BYTES_PER_MS = 32 << 10;
+    /** Staging writes the object to three disks, which is not worthwhile for a busy store while nothing waits. */
+    private static final long SLOWEST_BYTES_PER_MS = 4 << 10;
+
     private static final long POLL_MS = 100;
     private static final Backoff BACKOFF = new Backoff(200, 2_000);
 
@@ -48,11 +51,11 @@ public final class StagingUploads implements UploadTarget, AutoCloseable {
     }
 
     @Override
-    public Put put(long objectId, List<ByteBuffer> body, BooleanSupplier isUrgent) {
+    public Put put(long objectId, List<ByteBuffer> body, Supplier<Waiter> waiter) {
         if (!survivesOutages()) {
-            return UploadTarget.of(parts.bucket()).put(objectId, body, isUrgent);
+            return UploadTarget.of(parts.bucket()).put(objectId, body, waiter);
         }
-        Attempt attempt = new Attempt(objectId, body, isUrgent);
+        Attempt attempt = new Attempt(objectId, body, waiter);
         unfinished.add(attempt.durable);
         attempt.durable.whenComplete((done, error) -> unfinished.remove(attempt.durable));
         attempt.start();
@@ -72,7 +75,7 @@ public final class StagingUploads implements UploadTarget, AutoCloseable {
         final CompletableFuture<Void> released = new CompletableFuture<>();
         private final long objectId;
         private final List<ByteBuffer> body;
-        private final BooleanSupplier isUrgent;
+        private final Supplier<Waiter> waiter;
         private final long beganMs = parts.nowMs();
         /** The put, the staged writes, and the attempt itself, as long as they use the body. */
         private final AtomicInteger users = new AtomicInteger(1);
@@ -80,10 +83,10 @@ public final class StagingUploads implements UploadTarget, AutoCloseable {
         private volatile @Nullable CompletableFuture<Void> put;
         private volatile @Nullable FreshetException putFailure;
 
-        Attempt(long objectId, List<ByteBuffer> body, BooleanSupplier isUrgent) {
+        Attempt(long objectId, List<ByteBuffer> body, Supplier<Waiter> waiter) {
             this.objectId = objectId;
             this.body = body;
-            this.isUrgent = isUrgent;
+            this.waiter = waiter;
             durable.whenComplete((done, error) -> release());
         }
 
@@ -131,11 +134,13 @@ public final class StagingUploads implements UploadTarget, AutoCloseable {
             if (durable.isDone()) {
                 return;
             }
-            long nowMs = parts.nowMs() - ChunkSource.sizeBytes(body) / BYTES_PER_MS;
+            Waiter present = waiter.get();
+            long bytesPerMs = present == Waiter.NONE ? SLOWEST_BYTES_PER_MS : BYTES_PER_MS;
+            long nowMs = parts.nowMs() - ChunkSource.sizeBytes(body) / bytesPerMs;
             if (putFailure != null
                     || backlog.isStoreFailing()
                     || nowMs - Math.max(beganMs, succeededAtMs) >= STORE_TIMEOUT_MS
-                    || (nowMs - beganMs >= URGENT_MS && isUrgent.getAsBoolean())) {
+                    || (nowMs - beganMs >= URGENT_MS && present == Waiter.HANDOVER)) {
                 stage(1);
             } else {
                 parts.scheduler().schedule(POLL_MS, this::watch);

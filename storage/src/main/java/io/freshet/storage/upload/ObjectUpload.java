@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class ObjectUpload {
     private final UploadRetries retries;
     private final ObjectIds ids;
     private final UploadMeters meters;
-    private final BooleanSupplier isUrgent;
+    private final Supplier<UploadTarget.Waiter> waiter;
     private List<SegmentRun> runs;
     private Optional<ObjectCommit> commit = Optional.empty();
     private volatile long lastPutNanos;
@@ -44,9 +44,9 @@ final class ObjectUpload {
             UploadRetries retries,
             ObjectIds ids,
             UploadMeters meters,
-            BooleanSupplier isUrgent,
+            Supplier<UploadTarget.Waiter> waiter,
             List<SegmentRun> runs) {
-        this.isUrgent = isUrgent;
+        this.waiter = waiter;
         this.parts = parts;
         this.retries = retries;
         this.ids = ids;
@@ -86,7 +86,7 @@ final class ObjectUpload {
 
     private CompletableFuture<Void> putOnce(EncodedObject object) {
         long beganNanos = parts.storage().clock().nanoTime();
-        UploadTarget.Put put = parts.target().put(object.objectId(), object.body(), isUrgent);
+        UploadTarget.Put put = parts.target().put(object.objectId(), object.body(), waiter);
         released = CompletableFuture.allOf(released, put.released());
         return put.durable().thenRun(() -> lastPutNanos = beganNanos);
     }

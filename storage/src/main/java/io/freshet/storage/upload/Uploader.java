@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.storage.StorageConfig;
+import io.freshet.storage.UploadTarget;
 import io.freshet.storage.tail.StreamTail;
 import io.freshet.storage.tail.WalLane;
 import io.freshet.wal.WriteAheadLog;
@@ -253,7 +254,7 @@ public final class Uploader implements AutoCloseable {
         List<ObjectUpload> objects = new ArrayList<>();
         for (List<SegmentRun> group : BundlePlan.divide(
                 runs, parts.config().largeRunBytes(), parts.config().maxObjectBytes())) {
-            objects.add(new ObjectUpload(parts, retries, ids, meters, () -> handOvers.get() > 0, group));
+            objects.add(new ObjectUpload(parts, retries, ids, meters, this::waiter, group));
         }
         CompletableFuture<Void> puts = UploadRound.putAll(objects);
         CompletableFuture<Void> committed;
@@ -269,6 +270,15 @@ public final class Uploader implements AutoCloseable {
         }
         kick();
         return committed;
+    }
+
+    private UploadTarget.Waiter waiter() {
+        if (handOvers.get() > 0) {
+            return UploadTarget.Waiter.HANDOVER;
+        }
+        return parts.lanes().load() >= LOW_SPACE || maxAgeMs() <= OUTAGE_AGE_MS
+                ? UploadTarget.Waiter.WAL
+                : UploadTarget.Waiter.NONE;
     }
 
     private CompletableFuture<Void> commit(List<ObjectUpload> objects) {

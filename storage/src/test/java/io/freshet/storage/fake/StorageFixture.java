@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's storage with everything around it in memory and in virtual time; can crash and come back. */
@@ -166,8 +167,8 @@ public final class StorageFixture {
         UploadTarget bucket = UploadTarget.of(parts().objectStore());
         storage = StreamStorage.open(config, parts(), checkpointNodes, new UploadTarget() {
             @Override
-            public Put put(long objectId, List<ByteBuffer> body, BooleanSupplier isUrgent) {
-                return bucket.put(objectId, body, isUrgent);
+            public Put put(long objectId, List<ByteBuffer> body, Supplier<Waiter> waiter) {
+                return bucket.put(objectId, body, waiter);
             }
 
             @Override

@@ -24,6 +24,7 @@ class StagingTest {
 
     private StagingCluster cluster = new StagingCluster(1, "a", "b", "c");
     private int sizeBytes = SIZE_BYTES;
+    private UploadTarget.Waiter waiter = UploadTarget.Waiter.WAL;
 
     private ByteBuffer content(long id) {
         byte[] bytes = new byte[sizeBytes];
@@ -35,7 +36,10 @@ class StagingTest {
         ByteBuffer bytes = content(id);
         UploadTarget.Put put = cluster.node(broker)
                 .target
-                .put(id, List.of(bytes.slice(0, 100), bytes.slice(100, sizeBytes - 100)), () -> isUrgent);
+                .put(
+                        id,
+                        List.of(bytes.slice(0, 100), bytes.slice(100, sizeBytes - 100)),
+                        () -> isUrgent ? UploadTarget.Waiter.HANDOVER : waiter);
         put.durable().thenRun(() -> cluster.committed.add(id));
         put.released().thenRun(() -> Arrays.fill(bytes.array(), (byte) 0));
         return put;
@@ -46,6 +50,20 @@ class StagingTest {
         long beganMs = cluster.sim.wallMs();
         cluster.sim.await(begin(1, id, isUrgent).durable());
         return cluster.sim.wallMs() - beganMs;
+    }
+
+    @Test
+    void aLargeObjectWaitsLongerForTheStoreWhileNothingWaitsForIt() {
+        sizeBytes = 8 << 20;
+        cluster.storeState = StoreState.SILENT;
+        waiter = UploadTarget.Waiter.NONE;
+        UploadTarget.Put put = begin(1, 1, false);
+        cluster.sim.advance(3_500);
+        assertThat(put.durable()).isNotDone();
+
+        waiter = UploadTarget.Waiter.WAL;
+        cluster.sim.advance(300);
+        assertThat(put.durable()).isCompleted();
     }
 
     private ByteBuffer read(int broker, long id) {
