@@ -63,8 +63,13 @@ final class ReplicaConnections implements AutoCloseable {
                     isVoter ? null : ReplicaProtocol.greeting(clusterId, address.id()));
             // The network client keeps one connection for each ID.
             Node forReads = new Node(Integer.MAX_VALUE - address.id(), address.host(), address.port());
+            Node forChecks = new Node(-1 - address.id(), address.host(), address.port());
             this.replica = new ReplicaProtocol.Client(
-                    clusterId, address.id(), connection(loop, address), connection(loop, forReads));
+                    clusterId,
+                    address.id(),
+                    connection(loop, address),
+                    connection(loop, forReads),
+                    connection(loop, forChecks));
         }
 
         boolean isAt(String host, int port, boolean asVoter) {

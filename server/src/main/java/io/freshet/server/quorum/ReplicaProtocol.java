@@ -53,12 +53,16 @@ final class ReplicaProtocol {
         CompletableFuture<ByteBuffer> send(List<ByteBuffer> request);
     }
 
-    /** The replica of another node. Responses keep their order, so reads have their own connection, where they delay no put. */
-    record Client(String clusterId, int nodeId, Connection writes, Connection reads) implements Replica {
+    /**
+     * The replica of another node. Responses keep their order, so reads have their own connection, where they delay no put. So have the
+     * requests that need not wait for the disk.
+     */
+    record Client(String clusterId, int nodeId, Connection writes, Connection reads, Connection checks)
+            implements Replica {
         @Override
         public CompletableFuture<Status> status() {
             return call(
-                    writes,
+                    checks,
                     List.of(request(STATUS).written()),
                     in -> new Status(
                             in.readString(),
@@ -86,7 +90,7 @@ final class ReplicaProtocol {
 
         @Override
         public CompletableFuture<Void> checkFence(Key wal) {
-            return writes.send(List.of(request(CHECK_FENCE, wal).written())).thenAccept(Client::result);
+            return checks.send(List.of(request(CHECK_FENCE, wal).written())).thenAccept(Client::result);
         }
 
         @Override

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,10 +31,13 @@ final class Incarnation {
     private final String mark;
     private final SlotFiles files;
     private final Map<Replica.Key, Wal> wals = new LinkedHashMap<>();
+    private final Set<Replica.Key> fenced = ConcurrentHashMap.newKeySet();
+
+    /** When each earlier mark got its first fence. The takeovers that follow a restart thus wait for absent nodes together, not in turn. */
+    private final Map<String, Long> earlierMarksFencedAtNs = new HashMap<>();
 
     private static final class Wal {
         private final NavigableMap<Long, SlotFile.Location> slots = new TreeMap<>();
-        private boolean isFenced;
         private long fencedAtNs;
     }
 
@@ -96,12 +101,13 @@ final class Incarnation {
         return !hasUsed(parts.disk()) || files.isActiveDeleted();
     }
 
+    /** Any thread may call it. */
     void requireWritable(Replica.Key key) {
         if (!key.mark().equals(mark)) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "The node has restarted, and is used again after the next upload");
         }
-        if (wal(key).isFenced) {
+        if (fenced.contains(key)) {
             throw new FreshetException(ErrorKind.FENCED, "The WAL has been taken over");
         }
     }
@@ -130,9 +136,11 @@ final class Incarnation {
     Replica.Contents list(Replica.Key key, boolean fences) {
         Wal wal = wal(key);
         long nowNs = parts.clock().nanoTime();
-        if (!wal.isFenced) {
-            wal.isFenced = fences;
+        if (!fenced.contains(key)) {
             wal.fencedAtNs = nowNs;
+        }
+        if (fences && fenced.add(key) && !key.mark().equals(mark)) {
+            wal.fencedAtNs = earlierMarksFencedAtNs.computeIfAbsent(key.mark(), first -> nowNs);
         }
         Map<Long, Long> sizes = new HashMap<>();
         wal.slots.forEach((number, location) -> sizes.put(number, (long) location.sizeBytes()));
@@ -170,6 +178,7 @@ final class Incarnation {
     void retire(Replica.Key key) {
         trim(key, Long.MAX_VALUE);
         wals.remove(key);
+        fenced.remove(key);
     }
 
     void close() {

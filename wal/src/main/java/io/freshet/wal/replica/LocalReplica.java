@@ -5,22 +5,27 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.SerialTasks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replica on this node's disk, which the first request opens. Requests run in order on one thread, and the puts that arrive during a
- * write share the next sync. A disk error fails only requests: puts are then rejected until {@link #status} finds that the disk works.
+ * The replica on this node's disk, which the first request opens. Requests run on one thread. The puts that arrive during a write share the
+ * next sync, and other requests follow it. Fence checks and the status do not wait for a slow disk. A disk error fails only requests: puts
+ * are then rejected until {@link #status} finds that the disk works.
  */
 public final class LocalReplica implements Replica {
     public static final int FILE_BYTES = 16 << 20;
@@ -30,6 +35,9 @@ public final class LocalReplica implements Replica {
     /** What a request counts besides its body, so that their number is bounded too. */
     private static final int REQUEST_BYTES = 4096;
 
+    /** A disk that has delayed every check for this long counts as hung instead of slow. */
+    private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final Parts parts;
     private final SerialTasks tasks;
     private final DiskLoad load;
@@ -37,10 +45,13 @@ public final class LocalReplica implements Replica {
     private final List<SlotFile.Slot> group = new ArrayList<>();
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
+    private final Queue<Runnable> afterSync = new ArrayDeque<>();
     private long groupBytes;
     private boolean isClosed;
     private volatile @Nullable Incarnation incarnation;
     private volatile @Nullable FreshetException failure;
+    private volatile @Nullable Check lastCheck;
+    private volatile boolean isBusy;
     private volatile long diskBytes;
     private volatile boolean isLeaving;
     private volatile boolean isIndispensable;
@@ -60,6 +71,9 @@ public final class LocalReplica implements Replica {
             long maxQueuedBytes,
             int fileBytes) {}
 
+    /** The disk knew the mark and accepted writes at this time. */
+    private record Check(String mark, long atNs) {}
+
     /** Runs on the replica's thread. */
     interface Operation<T> {
         T run(Incarnation open) throws IOException;
@@ -69,7 +83,10 @@ public final class LocalReplica implements Replica {
         this.parts = parts;
         this.tasks = new SerialTasks(parts.executor);
         this.load = new DiskLoad(parts.clock);
-        tasks.setRound(this::commit);
+        tasks.setRound(() -> {
+            commit();
+            isBusy = false;
+        });
     }
 
     /** Begins the recovery if the disk has been used. Blocks briefly. */
@@ -81,6 +98,17 @@ public final class LocalReplica implements Replica {
 
     @Override
     public CompletableFuture<Status> status() {
+        boolean wouldWait = isBusy || queuedBytes.get() > 0;
+        CompletableFuture<Check> next = check();
+        Check last = lastCheck;
+        boolean isLastEnough =
+                wouldWait && last != null && failure == null && parts.clock.nanoTime() - last.atNs < HUNG_NS;
+        return (isLastEnough ? CompletableFuture.completedFuture(last) : next)
+                .thenApply(check ->
+                        new Status(check.mark, parts.rack, load.shortage().isPresent(), isLeaving));
+    }
+
+    private CompletableFuture<Check> check() {
         return submit(open -> {
             if (open.hasLostFiles()) {
                 LOG.warn("Files of the WAL replica {} were deleted; reopening it", parts.disk);
@@ -95,7 +123,9 @@ public final class LocalReplica implements Replica {
                 failure = null;
                 LOG.info("The WAL replica {} accepts writes again", parts.disk);
             }
-            return new Status(open().mark(), parts.rack, load.shortage().isPresent(), isLeaving);
+            Check passed = new Check(open().mark(), parts.clock.nanoTime());
+            lastCheck = passed;
+            return passed;
         });
     }
 
@@ -123,9 +153,13 @@ public final class LocalReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> checkFence(Key wal) {
-        return enqueue(0, result -> {
-            open().requireWritable(wal);
-            result.complete(null);
+        return RetryLoop.start(() -> {
+            Incarnation open = incarnation;
+            if (open == null) {
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "The node is starting or shutting down");
+            }
+            open.requireWritable(wal);
+            return CompletableFuture.completedFuture(null);
         });
     }
 
@@ -160,13 +194,19 @@ public final class LocalReplica implements Replica {
         return attached == null ? Replica.super.staging() : attached;
     }
 
-    /** The operation sees the outcome of all earlier puts. */
+    /** The operation sees the outcome of all earlier puts. Later puts may precede it, so that it causes no additional sync. */
     <T> CompletableFuture<T> submit(Operation<T> operation) {
-        return enqueue(0, result -> {
-            commit();
+        Request<T> request = result -> {
             Incarnation open = open();
             result.complete(operation.run(open));
             diskBytes = (long) open.files().size() * parts.fileBytes;
+        };
+        return enqueue(0, result -> {
+            if (group.isEmpty()) {
+                request.run(result);
+            } else {
+                afterSync.add(() -> run(request, result));
+            }
         });
     }
 
@@ -183,16 +223,21 @@ public final class LocalReplica implements Replica {
         CompletableFuture<T> result = new CompletableFuture<>();
         queuedBytes.addAndGet(bodyBytes + REQUEST_BYTES);
         tasks.execute(() -> {
+            isBusy = true;
             queuedBytes.addAndGet(-bodyBytes - REQUEST_BYTES);
-            try {
-                request.run(result);
-            } catch (FreshetException e) {
-                result.completeExceptionally(e);
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                result.completeExceptionally(failed(e));
-            }
+            run(request, result);
         });
         return result;
+    }
+
+    private <T> void run(Request<T> request, CompletableFuture<T> result) {
+        try {
+            request.run(result);
+        } catch (FreshetException e) {
+            result.completeExceptionally(e);
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            result.completeExceptionally(failed(e));
+        }
     }
 
     private Incarnation open() throws IOException {
@@ -224,6 +269,9 @@ public final class LocalReplica implements Replica {
             group.clear();
             waiting.clear();
             groupBytes = 0;
+        }
+        while (!afterSync.isEmpty()) {
+            afterSync.remove().run();
         }
     }
 
@@ -285,6 +333,7 @@ public final class LocalReplica implements Replica {
     private void release() {
         Optional.ofNullable(incarnation).ifPresent(Incarnation::close);
         incarnation = null;
+        lastCheck = null;
     }
 
     /** Closes the files after the requests so far. */

@@ -58,7 +58,7 @@ public interface Replica {
 
     /**
      * @param sizes the size of each slot
-     * @param fencedMs how long ago this incarnation was first fenced; 0 if it was not
+     * @param fencedMs how long ago the WAL was fenced, or any WAL with the same mark if that is an earlier one; 0 without a fence
      */
     record Contents(Standing standing, Map<Long, Long> sizes, long fencedMs) {
         public Contents(Standing standing, Map<Long, Long> sizes) {

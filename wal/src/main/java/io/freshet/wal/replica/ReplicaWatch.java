@@ -107,7 +107,7 @@ final class ReplicaWatch extends StoreWatch {
         return "it has restarted, and is used again after the next upload";
     }
 
-    /** A request for the status waits behind the puts. */
+    /** On a node of version 0.5, a request for the status waits behind the puts. */
     @Override
     protected boolean hasProgressed(Watched store) {
         long before = confirmedAtTick[store.index];

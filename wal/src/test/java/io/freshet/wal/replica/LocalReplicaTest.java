@@ -152,6 +152,51 @@ class LocalReplicaTest {
     }
 
     @Test
+    void requestsBetweenPutsCauseNoAdditionalSync() {
+        long before = replica.load().syncs();
+        CompletableFuture<Void> first = put(wal, 0);
+        CompletableFuture<Replica.Contents> listed = replica.list(wal, true);
+        CompletableFuture<Void> second = put(wal, 1);
+
+        assertThat(await(listed).sizes())
+                .as("the fence reports every confirmed slot")
+                .containsOnlyKeys(0L, 1L);
+        assertThat(List.of(first, second)).allSatisfy(put -> assertThat(put).isCompleted());
+        assertThat(replica.load().syncs() - before).isEqualTo(1);
+        assertThatThrownBy(() -> await(put(wal, 2))).hasMessageContaining("taken over");
+    }
+
+    @Test
+    void checksDoNotWaitForASlowDiskButTheStatusWaitsForAHungOne() {
+        CompletableFuture<Void> put = put(wal, 0);
+        nowNs += TimeUnit.SECONDS.toNanos(4);
+        assertThat(replica.checkFence(wal)).isCompleted();
+        assertThat(replica.status())
+                .isCompletedWithValueMatching(status -> status.mark().equals(wal.mark()));
+        nowNs += TimeUnit.SECONDS.toNanos(1);
+        assertThat(List.of(put, replica.status())).noneMatch(CompletableFuture::isDone);
+
+        await(replica.list(wal, true));
+        assertThatThrownBy(replica.checkFence(wal)::join).hasMessageContaining("taken over");
+    }
+
+    @Test
+    void afterARestartTheWalsOfOneMarkShareTheAgeOfTheFirstFence() {
+        replica.close();
+        drain();
+        replica = create();
+        await(replica.list(wal, true));
+        await(replica.list(currentKey(), true));
+        nowNs += TimeUnit.SECONDS.toNanos(3);
+
+        assertThat(await(replica.list(new Replica.Key(6, 8, wal.mark()), true)).fencedMs())
+                .isEqualTo(3_000);
+        assertThat(await(replica.list(new Replica.Key(6, 8, currentKey().mark()), true))
+                        .fencedMs())
+                .isZero();
+    }
+
+    @Test
     void aFullQueueRejectsPutsButLeavesRoomForAFence() throws IOException {
         List<CompletableFuture<Void>> puts = List.of(put(wal, 0), put(wal, 1), put(wal, 2), put(wal, 3));
         CompletableFuture<Void> rejected = put(wal, 4);
