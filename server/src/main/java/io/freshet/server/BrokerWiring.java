@@ -73,6 +73,7 @@ import io.freshet.storage.StreamStorage;
 import io.freshet.storage.checkpoint.CheckpointNodes;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.express.WalStoreOwner;
+import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.util.List;
@@ -495,5 +496,10 @@ final class BrokerWiring {
         endOfService.watchRegistration(quorum.node, new Ownership(config.nodeId(), registration.brokerEpoch));
         var watching = endOfService.watchWal(wal::failure, runtime.scheduler());
         opened.add("WAL monitor", watching::cancel);
+        S3Wal replicated = config.wal().isReplicated() ? wal.expressWal() : null;
+        if (replicated != null) {
+            // Its writes can no longer be acknowledged. Waiting for them would delay their clients and the rejoin.
+            registration.membership.over().thenAccept(why -> replicated.abandon(why.reason()));
+        }
     }
 }

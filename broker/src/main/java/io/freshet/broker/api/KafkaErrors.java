@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -115,6 +116,9 @@ public final class KafkaErrors {
     /** The error code for a response of {@code api}, after removing future wrappers. */
     public static Errors codeOf(ApiKeys api, Throwable error) {
         Throwable cause = FreshetException.unwrap(error);
+        if (cause instanceof RejectedExecutionException) {
+            return row(ErrorKind.INDETERMINATE).of(api); // the broker is shutting down
+        }
         return cause instanceof FreshetException known ? row(known.kind()).of(api) : Errors.forException(cause);
     }
 
@@ -151,7 +155,9 @@ public final class KafkaErrors {
             translated.initCause(known);
             return translated;
         }
-        return cause;
+        return cause instanceof RejectedExecutionException && code != Errors.UNKNOWN_SERVER_ERROR
+                ? code.exception("The broker is shutting down; retry")
+                : cause;
     }
 
     /** The code and message for responses with one error per item. The message of an unexpected failure is hidden from clients. */

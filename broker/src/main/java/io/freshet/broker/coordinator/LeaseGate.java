@@ -88,7 +88,7 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
 
     /**
      * Completes with true as soon as it is certain that no other broker had taken over at the time of the call, or with false if that
-     * takes too long.
+     * takes too long or the lease ends.
      *
      * @param topic the coordinator's internal topic; null if the caller has checked its partitions itself
      */
@@ -106,13 +106,18 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
     private static void awaitConfirmation(
             PartitionLogs partitions, @Nullable String topic, CompletableFuture<Boolean> isConfirmed) {
         Cancellable waiting = partitions.whenServing(() -> {
-            if (topic == null || partitions.mayCoordinate(topic)) {
+            if (partitions.hasLeaseEnded()) {
+                isConfirmed.complete(false);
+            } else if (topic == null || partitions.mayCoordinate(topic)) {
                 isConfirmed.complete(true);
             } else if (!isConfirmed.isDone()) {
                 awaitConfirmation(partitions, topic, isConfirmed);
             }
         });
         isConfirmed.thenRun(waiting::cancel);
+        if (partitions.hasLeaseEnded()) {
+            isConfirmed.complete(false);
+        }
     }
 
     private void respondUnderLease(KafkaRequest request, AbstractResponse response) {

@@ -100,7 +100,7 @@ public final class Lease {
         return clock.nanoTime() - untilNs > grace.toNanos();
     }
 
-    /** Runs {@code task}, which must not block, as soon as the lease is held, or a fence check that begins later has succeeded. */
+    /** Runs {@code task}, which must not block, as soon as the lease is held, a later fence check succeeds, or the lease ends. */
     public Cancellable whenConfirmed(Runnable task) {
         Waiter waiter;
         synchronized (this) {
@@ -118,6 +118,16 @@ public final class Lease {
             if (waiters.isEmpty() || !isHeld()) {
                 return;
             }
+            due = List.copyOf(waiters);
+            waiters.clear();
+        }
+        run(due);
+    }
+
+    /** Lets the waiting tasks see that the lease has ended. The caller holds no lock. */
+    void wakeWaiters() {
+        List<Waiter> due;
+        synchronized (this) {
             due = List.copyOf(waiters);
             waiters.clear();
         }

@@ -88,6 +88,11 @@ public final class LeasedPartitions implements PartitionLogs {
     }
 
     @Override
+    public boolean hasLeaseEnded() {
+        return lease.hasEnded();
+    }
+
+    @Override
     public Cancellable whenServing(Runnable task) {
         return lease.whenConfirmed(task);
     }

@@ -214,6 +214,7 @@ public final class Membership implements AutoCloseable {
             lease.end();
         }
         stopBeating();
+        lease.wakeWaiters();
         over.complete(why);
         unfenced.completeExceptionally(why.reason);
         sessionTimeoutMs.completeExceptionally(why.reason);
@@ -262,6 +263,7 @@ public final class Membership implements AutoCloseable {
             lease.end();
         }
         stopBeating();
+        lease.wakeWaiters();
         FreshetException closed = new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down");
         unfenced.completeExceptionally(closed);
         sessionTimeoutMs.completeExceptionally(closed);

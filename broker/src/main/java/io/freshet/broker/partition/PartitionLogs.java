@@ -45,9 +45,14 @@ public interface PartitionLogs {
         return false;
     }
 
+    /** Whether the broker will serve nothing more under this registration. */
+    default boolean hasLeaseEnded() {
+        return false;
+    }
+
     /**
-     * Runs {@code task}, which must not block, as soon as the lease is held, or a fence check that began after this call has
-     * succeeded. The task must check again what it may serve.
+     * Runs {@code task}, which must not block, as soon as the lease is held, a fence check that began after this call succeeds, or
+     * the lease ends. The task must check again what it may serve.
      */
     default Cancellable whenServing(Runnable task) {
         task.run();

@@ -135,6 +135,22 @@ class LeaseExtensionTest {
     }
 
     @Test
+    void responsesStopWaitingWhenTheSessionEnds() {
+        try (MemoryPartitionLogs open = new MemoryPartitionLogs()) {
+            LeasedPartitions leased = new LeasedPartitions(open, lease);
+            start(0);
+            pass(LEASE_MS);
+            CompletableFuture<Boolean> waiting = LeaseGate.awaitLease(leased, scheduler, null);
+            assertThat(waiting).isNotDone();
+
+            lease.end();
+            lease.wakeWaiters();
+            assertThat(waiting).isCompletedWithValue(false);
+            assertThat(LeaseGate.awaitLease(leased, scheduler, null)).isCompletedWithValue(false);
+        }
+    }
+
+    @Test
     void aPartitionThatTheFenceDoesNotGuardNeedsTheLeaseAndSoDoesItsCoordinator() {
         try (MemoryPartitionLogs open = new MemoryPartitionLogs()) {
             LeasedPartitions leased = new LeasedPartitions(open, lease);

@@ -393,6 +393,11 @@ public final class S3Wal implements WriteAheadLog {
         return outage.or(() -> Optional.ofNullable(lane.stalledBy()));
     }
 
+    /** Fails all entries that are not durable yet, and all later ones. {@code cause} becomes the {@link #failure()}. */
+    public void abandon(FreshetException cause) {
+        tasks.execute(() -> lane.fail(cause));
+    }
+
     /**
      * As {@link #close}, without waiting: completes, on the lane's executor, when every entry is durable or failed. Entries that
      * the store has not taken within the close timeout fail (UNAVAILABLE).
