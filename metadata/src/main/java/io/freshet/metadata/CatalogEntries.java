@@ -51,6 +51,11 @@ public final class CatalogEntries {
                 .isPresent();
     }
 
+    /** Whether {@link #isStaged} holds for any object. */
+    public boolean isAnyStaged() {
+        return stagedObjects().stream().anyMatch(entry -> entry.state() == StagedObject.State.WRITTEN);
+    }
+
     /** In the order of their IDs. */
     public List<StagedObject> stagedObjects() {
         List<StagedObject> found = new ArrayList<>();

@@ -106,10 +106,6 @@ public final class StorageWiring {
         this.isOutage = isOutage;
     }
 
-    public static boolean isTransient(FreshetException error) {
-        return StoreWait.isTransient(error);
-    }
-
     public void stopRetrying() {
         storeWait.close();
     }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Retries a step of the startup during a transient failure of the object store or its identity service, until it is closed. Thread-safe. */
-final class StoreWait implements AutoCloseable {
+public final class StoreWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWait.class);
 
     /** Azure's identity service can be unavailable for 70 seconds during an update. */
@@ -73,7 +73,7 @@ final class StoreWait implements AutoCloseable {
         }
     }
 
-    static boolean isTransient(FreshetException error) {
+    public static boolean isTransient(FreshetException error) {
         return (error.kind().isRetriable() || error.kind() == ErrorKind.INDETERMINATE)
                 && !ConnectionErrors.isCertificateRejected(error);
     }

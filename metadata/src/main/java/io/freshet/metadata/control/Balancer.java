@@ -4,7 +4,6 @@ package io.freshet.metadata.control;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.common.stream.StagedObject;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalancePlan;
 import io.freshet.metadata.balance.BalancePlanner;
@@ -244,7 +243,8 @@ public final class Balancer {
         if (!failed.isEmpty()) {
             holds.add("No partitions are moved for 30 seconds after the failure of brokers " + failed);
         }
-        if (isStaging(state)) {
+        // Without the object store, a partition that moves loses its cached records, and its coordinator cannot load.
+        if (state.catalog().isAnyStaged()) {
             holds.add("No partitions are moved until the object store has received the staged objects");
         }
         return holds;
@@ -257,12 +257,6 @@ public final class Balancer {
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
-    }
-
-    /** Without the object store, a partition that moves loses its cached records, and its coordinator cannot load. */
-    private static boolean isStaging(ClusterState state) {
-        return state.catalog().stagedObjects().stream()
-                .anyMatch(object -> object.state() == StagedObject.State.WRITTEN);
     }
 
     private static int allowed(BalanceView view) {

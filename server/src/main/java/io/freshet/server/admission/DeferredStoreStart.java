@@ -13,8 +13,8 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
-import io.freshet.server.StorageWiring;
 import io.freshet.server.StorageWiring.OpenedStore;
+import io.freshet.server.StoreWait;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class DeferredStoreStart implements StoreStart {
 
     /** A missing bucket or permission is a mistake in this node's configuration, unless something shows that the store has failed. */
     private boolean isOutage(FreshetException error) {
-        if (StorageWiring.isTransient(error)) {
+        if (StoreWait.isTransient(error)) {
             hasMetOutage = true;
             return true;
         }
@@ -84,7 +84,7 @@ final class DeferredStoreStart implements StoreStart {
     }
 
     private static boolean isStaging(MetadataNode metadata) {
-        return !metadata.catalog().stagedObjects().isEmpty();
+        return metadata.catalog().isAnyStaged();
     }
 
     private void check() {
