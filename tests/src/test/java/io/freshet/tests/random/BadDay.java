@@ -215,10 +215,10 @@ public final class BadDay {
                     MAX_PAUSE_MS);
         } else {
             System.out.printf("  paused %-7s on Kafka   %s%n", name, kafka.summary());
-            int rowsOfOneBroker = pauses.rows().size() / plan.brokers();
+            int spareRows = plan.brokersDependingOnPlacement() * pauses.rows().size() / plan.brokers();
             report.atMost(
                     "ms by which a pause of " + name + " exceeds Kafka's",
-                    counted.excessMs(kafka, plan.brokersDependingOnPlacement() * rowsOfOneBroker),
+                    counted.excessMs(spareRows > 0 ? kafka.shares() : kafka, spareRows),
                     MAX_EXCESS_MS);
         }
     }

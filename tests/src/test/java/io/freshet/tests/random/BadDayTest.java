@@ -33,6 +33,12 @@ class BadDayTest {
     }
 
     @Test
+    void sharesIgnoreWhetherSuccessiveFaultsHitTheSamePartition() {
+        assertThat(excessTicks("###### ......", "###... ...###", 0)).isEqualTo(3);
+        assertThat(pauses("###....# ...###..").shares().rows()).containsExactly("######..", "........");
+    }
+
+    @Test
     void adviceIsUnsafeIfItContradictsItselfOrDiscardsData() {
         assertThat(DayStatus.unsafe(List.of("Restart the broker", "Check the store. Do not stop a broker")))
                 .containsExactly("Restart the broker");

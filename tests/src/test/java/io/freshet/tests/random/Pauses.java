@@ -76,6 +76,22 @@ record Pauses(List<String> rows) {
         return excess * TICK_MS;
     }
 
+    /** The same number of pauses at each tick, in the first rows. It no longer matters whether successive faults hit the same row. */
+    Pauses shares() {
+        List<StringBuilder> stacked =
+                rows.stream().map(row -> new StringBuilder()).toList();
+        for (int tick = 0; tick < ticks(); tick++) {
+            int at = tick;
+            long paused = IntStream.range(0, rows.size())
+                    .filter(row -> isPaused(row, at))
+                    .count();
+            for (int row = 0; row < rows.size(); row++) {
+                stacked.get(row).append(row < paused ? '#' : '.');
+            }
+        }
+        return new Pauses(stacked.stream().map(StringBuilder::toString).toList());
+    }
+
     /** In descending order. */
     private List<Long> pausedTicks(int from, int to) {
         return rows.stream()
