@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.utils.Utils;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the events of a seed on Apache Kafka and on Freshet, and compares them. This is the main class of {@code tests/bad-day.sh}. */
@@ -111,16 +113,12 @@ public final class BadDay {
     private Map<Service, Pauses> onKafka(Path file) throws Exception {
         String header = plan.text() + "\n\n";
         if (!Files.exists(file) || !Files.readString(file).startsWith(header)) {
-            Report ignored = new Report();
-            try (DayCluster day = new DayCluster(plan, true, directory.resolve("kafka"), network);
-                    DayClients clients = new DayClients(plan, day.cluster.bootstrap(), ignored)) {
-                start(day, clients);
-                List<String> lines = runEvents(day, clients, endMs -> true, ignored).pauses.values().stream()
-                        .map(pauses -> String.join(" ", pauses.rows()))
-                        .toList();
-                Files.writeString(file, header + String.join("\n", lines));
-            } finally {
-                Incidents.takeExcept();
+            try {
+                Files.writeString(file, header + runKafka("kafka"));
+            } catch (ConditionTimeoutException e) {
+                // On a busy machine, a new Kafka broker occasionally fails to register and exits.
+                System.out.println("  Kafka did not start; trying once more");
+                Files.writeString(file, header + runKafka("kafka-again"));
             }
         }
         List<String> lines =
@@ -130,6 +128,19 @@ public final class BadDay {
             pauses.put(service, new Pauses(List.of(lines.get(pauses.size()).split(" "))));
         }
         return pauses;
+    }
+
+    private String runKafka(String name) throws Exception {
+        Report ignored = new Report();
+        try (DayCluster day = new DayCluster(plan, true, directory.resolve(name), network);
+                DayClients clients = new DayClients(plan, day.cluster.bootstrap(), ignored)) {
+            start(day, clients);
+            return runEvents(day, clients, endMs -> true, ignored).pauses.values().stream()
+                    .map(pauses -> String.join(" ", pauses.rows()))
+                    .collect(Collectors.joining("\n"));
+        } finally {
+            Incidents.takeExcept();
+        }
     }
 
     private void onFreshet(Map<Service, Pauses> kafka) throws Exception {
