@@ -35,7 +35,7 @@ public final class LocalReplica implements Replica {
     /** What a request counts besides its body, so that their number is bounded too. */
     private static final int REQUEST_BYTES = 4096;
 
-    /** A disk that has delayed every check for this long counts as hung instead of slow. */
+    /** A disk that has delayed a check for this long counts as hung instead of slow. */
     private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Parts parts;
@@ -51,6 +51,7 @@ public final class LocalReplica implements Replica {
     private volatile @Nullable Incarnation incarnation;
     private volatile @Nullable FreshetException failure;
     private volatile @Nullable Check lastCheck;
+    private volatile @Nullable String checkedMark;
     private volatile boolean isBusy;
     private volatile long diskBytes;
     private volatile boolean isLeaving;
@@ -71,8 +72,8 @@ public final class LocalReplica implements Replica {
             long maxQueuedBytes,
             int fileBytes) {}
 
-    /** The disk knew the mark and accepted writes at this time. */
-    private record Check(String mark, long atNs) {}
+    /** @param mark completes when the disk has been found to know it and to accept writes */
+    private record Check(CompletableFuture<String> mark, long beganAtNs) {}
 
     /** Runs on the replica's thread. */
     interface Operation<T> {
@@ -99,16 +100,35 @@ public final class LocalReplica implements Replica {
     @Override
     public CompletableFuture<Status> status() {
         boolean wouldWait = isBusy || queuedBytes.get() > 0;
-        CompletableFuture<Check> next = check();
-        Check last = lastCheck;
-        boolean isLastEnough =
-                wouldWait && last != null && failure == null && parts.clock.nanoTime() - last.atNs < HUNG_NS;
-        return (isLastEnough ? CompletableFuture.completedFuture(last) : next)
-                .thenApply(check ->
-                        new Status(check.mark, parts.rack, load.shortage().isPresent(), isLeaving));
+        Check check = pendingCheck();
+        return (wouldWait ? withoutWaiting(check) : check.mark)
+                .thenApply(mark -> new Status(mark, parts.rack, load.shortage().isPresent(), isLeaving));
     }
 
-    private CompletableFuture<Check> check() {
+    private Check pendingCheck() {
+        Check check = lastCheck;
+        if (check == null || check.mark.isDone()) {
+            check = new Check(check(), parts.clock.nanoTime());
+            lastCheck = check;
+        }
+        return check;
+    }
+
+    /** The outcome of the previous check, because fence checks follow this response on their connection. */
+    private CompletableFuture<String> withoutWaiting(Check pending) {
+        String mark = checkedMark;
+        FreshetException failed = failure;
+        if (mark == null || pending.mark.isDone()) {
+            return pending.mark;
+        }
+        if (failed == null && parts.clock.nanoTime() - pending.beganAtNs >= HUNG_NS) {
+            failed = new FreshetException(
+                    ErrorKind.UNAVAILABLE, "The disk of the WAL replica " + parts.disk + " does not respond; check it");
+        }
+        return failed == null ? CompletableFuture.completedFuture(mark) : CompletableFuture.failedFuture(failed);
+    }
+
+    private CompletableFuture<String> check() {
         return submit(open -> {
             if (open.hasLostFiles()) {
                 LOG.warn("Files of the WAL replica {} were deleted; reopening it", parts.disk);
@@ -123,9 +143,8 @@ public final class LocalReplica implements Replica {
                 failure = null;
                 LOG.info("The WAL replica {} accepts writes again", parts.disk);
             }
-            Check passed = new Check(open().mark(), parts.clock.nanoTime());
-            lastCheck = passed;
-            return passed;
+            checkedMark = open().mark();
+            return open().mark();
         });
     }
 
@@ -333,7 +352,7 @@ public final class LocalReplica implements Replica {
     private void release() {
         Optional.ofNullable(incarnation).ifPresent(Incarnation::close);
         incarnation = null;
-        lastCheck = null;
+        checkedMark = null;
     }
 
     /** Closes the files after the requests so far. */

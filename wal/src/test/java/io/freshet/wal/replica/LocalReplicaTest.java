@@ -167,16 +167,19 @@ class LocalReplicaTest {
     }
 
     @Test
-    void checksDoNotWaitForASlowDiskButTheStatusWaitsForAHungOne() {
+    void checksDoNotWaitForASlowOrHungDisk() {
         CompletableFuture<Void> put = put(wal, 0);
+        assertThat(replica.status()).isCompleted();
         nowNs += TimeUnit.SECONDS.toNanos(4);
-        assertThat(replica.checkFence(wal)).isCompleted();
         assertThat(replica.status())
                 .isCompletedWithValueMatching(status -> status.mark().equals(wal.mark()));
         nowNs += TimeUnit.SECONDS.toNanos(1);
-        assertThat(List.of(put, replica.status())).noneMatch(CompletableFuture::isDone);
+        assertThatThrownBy(() -> replica.status().getNow(null)).hasMessageContaining("does not respond");
+        assertThat(replica.checkFence(wal)).isCompleted();
+        assertThat(put).isNotDone();
 
         await(replica.list(wal, true));
+        assertThat(currentKey()).isEqualTo(wal);
         assertThatThrownBy(replica.checkFence(wal)::join).hasMessageContaining("taken over");
     }
 

@@ -40,6 +40,7 @@ final class SimReplicas implements Replicas {
     boolean endsInQuorum = true;
 
     private final Map<Integer, String> racks = new TreeMap<>();
+    private final Set<Integer> paused = new HashSet<>();
     private final SimRuntime runtime;
     private final Path directory;
     private final Map<Integer, LocalReplica> replicas = new HashMap<>();
@@ -85,6 +86,7 @@ final class SimReplicas implements Replicas {
     }
 
     void pause(int id) {
+        paused.add(id);
         Objects.requireNonNull(hosts.get(id)).pause();
     }
 
@@ -94,6 +96,7 @@ final class SimReplicas implements Replicas {
 
     void remove(int id) {
         racks.remove(id);
+        paused.remove(id);
         Optional.ofNullable(hosts.remove(id)).ifPresent(SimRuntime.Host::resume);
         Optional.ofNullable(replicas.remove(id)).ifPresent(LocalReplica::close);
         runtime.advance(0);
@@ -139,7 +142,7 @@ final class SimReplicas implements Replicas {
 
         @Override
         public CompletableFuture<Status> status() {
-            return real.status();
+            return whenRunning().thenCompose(done -> real.status());
         }
 
         @Override
@@ -156,7 +159,12 @@ final class SimReplicas implements Replicas {
 
         @Override
         public CompletableFuture<Void> checkFence(Key wal) {
-            return real.checkFence(wal);
+            return whenRunning().thenCompose(done -> real.checkFence(wal));
+        }
+
+        /** For the requests that do not need the replica's thread, which is all that a pause stops. */
+        private CompletableFuture<Void> whenRunning() {
+            return paused.contains(nodeId) ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
         }
 
         @Override
