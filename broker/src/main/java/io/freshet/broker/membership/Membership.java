@@ -235,8 +235,8 @@ public final class Membership implements AutoCloseable {
                     "The lease of broker {} expired because no heartbeat response arrived in time. Until a heartbeat succeeds, {}.",
                     config.brokerId(),
                     lease.isExtended()
-                            ? "it serves only the partitions on its S3 WAL"
-                            : "it acknowledges no writes unless its S3 WAL is known to have no fence");
+                            ? "it serves only the partitions on its replicated or S3 WAL"
+                            : "it acknowledges no writes unless its replicated or S3 WAL is known to have no fence");
         }
     }
 

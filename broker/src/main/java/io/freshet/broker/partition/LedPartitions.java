@@ -16,7 +16,6 @@ import org.apache.kafka.common.errors.UnknownLeaderEpochException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up a requested partition, and fails with Kafka's errors if this broker does not lead it. Immutable and thread-safe.
@@ -98,7 +97,7 @@ public record LedPartitions<P extends PartitionLog>(
     }
 
     /** The error returned while this broker has been out of contact with the cluster for so long that another may own the partition. */
-    public static NotLeaderOrFollowerException leaseIsOver(@Nullable TopicPartition partition) {
+    public static NotLeaderOrFollowerException leaseIsOver(TopicPartition partition) {
         return new NotLeaderOrFollowerException(
                 "This broker has lost contact with the controller and may no longer be the leader of " + partition
                         + "; refresh the metadata and retry");

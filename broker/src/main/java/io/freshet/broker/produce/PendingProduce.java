@@ -4,7 +4,6 @@ package io.freshet.broker.produce;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.ShortWaits;
 import io.freshet.broker.partition.LeaderHints;
-import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.traffic.TopicTraffic;
@@ -245,8 +244,9 @@ final class PendingProduce {
 
         private void acknowledge(PartitionLog log, Appended appended) {
             if (!partitions.led().mayServe(log)) {
-                // Durable, but who owns the partition now may not have it: only a promise that holds is made.
-                failed(LedPartitions.leaseIsOver(partition));
+                // Clients take NOT_LEADER_OR_FOLLOWER for a rejection, and resend even if retries are disabled.
+                failed(new TimeoutException("The records were written to " + partition
+                        + ", but this broker has lost contact with the controller and may no longer be the leader"));
             } else if (done.compareAndSet(false, true)) {
                 place.setBaseOffset(appended.baseOffset())
                         .setLogAppendTimeMs(appended.logAppendTimeMs())

@@ -81,7 +81,7 @@ class ProduceHandlerTest extends ProduceFixture {
 
         isLeaseLate = false;
         scheduler.advance(100);
-        assertThat(codes(before)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(codes(before)).containsExactly(Errors.REQUEST_TIMED_OUT);
         assertThat(codes(during)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
@@ -90,7 +90,7 @@ class ProduceHandlerTest extends ProduceFixture {
         FakeRequest before = send(-1, 9, part(0, PartitionFixture.plain(2)));
         mayServe = false;
         stream.durable(1);
-        assertThat(responses(before).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(responses(before).get(0).errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
         FakeRequest after = send(-1, 9, part(0, PartitionFixture.plain(2)));
         assertThat(responses(after).get(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
         assertThat(stream.waiting()).isZero();
