@@ -10,6 +10,7 @@ import io.freshet.common.runtime.OpenedParts;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.StoreMark;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.FencingStore;
 import io.freshet.objectstore.ObjectStore;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +77,11 @@ public final class StorageWiring {
      * store names the cluster of this directory; else when the store is known to be this cluster's ({@link StoreAdmission}).
      */
     public OpenedStore openStore(boolean mayFormat) {
+        return openStore(mayFormat, (store, mark) -> {});
+    }
+
+    /** @param onIdentified is called if the store names this cluster, before the checks of its writes, which take many requests */
+    public OpenedStore openStore(boolean mayFormat, BiConsumer<ObjectStore, StoreMark> onIdentified) {
         mayBeWrongUri = mayFormat && !MetadataFormat.isFormatted(config.metadataDirectory());
         retried(() -> {
             ClusterOrigin.selectRoutes(config.storageUri());
@@ -82,7 +89,7 @@ public final class StorageWiring {
         });
         FencingStore store = fencing(open());
         try {
-            return retried(() -> check(store));
+            return retried(() -> check(store, onIdentified));
         } catch (RuntimeException e) {
             store.close();
             throw e;
@@ -110,7 +117,7 @@ public final class StorageWiring {
         storeWait.close();
     }
 
-    private OpenedStore check(FencingStore store) {
+    private OpenedStore check(FencingStore store, BiConsumer<ObjectStore, StoreMark> onIdentified) {
         Waiting.on(
                 checkOf(store),
                 PROBE_TIMEOUT,
@@ -123,6 +130,7 @@ public final class StorageWiring {
                 && MetadataFormat.isFormatted(config.metadataDirectory())
                 && owner.stored().get().clusterId().equals(MetadataFormat.clusterId(config.metadataDirectory()));
         if (isOurs) {
+            onIdentified.accept(store, owner.stored().orElseThrow().mark());
             prove(store);
         } else {
             requireNoWalStore(store);

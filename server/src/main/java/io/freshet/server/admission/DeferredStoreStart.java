@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A start that continues without a slow or unavailable store. The checks run on a separate thread for as long as they take, and nothing
- * else reaches the store until they have passed.
+ * is written to the store until they have passed.
  */
 final class DeferredStoreStart implements StoreStart {
     private static final Logger LOG = LoggerFactory.getLogger(DeferredStoreStart.class);
@@ -47,16 +47,19 @@ final class DeferredStoreStart implements StoreStart {
     private final CompletableFuture<StoreMark> passed = new CompletableFuture<>();
     private final CompletableFuture<FreshetException> rejection = new CompletableFuture<>();
 
-    /** The identity with which the broker has started before the checks ended. Guarded by this object's lock. */
-    private @Nullable StoreMark assumed;
+    /** The identity with which the broker has started before the checks ended. Changed under this object's lock. */
+    private volatile @Nullable StoreMark assumed;
 
     private volatile @Nullable OpenedStore verified;
+    private volatile @Nullable Identified identified;
     private volatile boolean hasMetOutage;
+
+    private record Identified(ObjectStore store, StoreMark mark) {}
 
     DeferredStoreStart(Parts parts) {
         this.parts = parts;
-        this.gate =
-                new GatedStore(ObjectStores.address(parts.config().storageUri()).name(), this::verifiedStore);
+        this.gate = new GatedStore(
+                ObjectStores.address(parts.config().storageUri()).name(), this::verifiedStore, this::identifiedStore);
         parts.wiring().retryIndefinitely(this::isOutage);
         parts.opened().add("object store", () -> {
             stop();
@@ -89,7 +92,8 @@ final class DeferredStoreStart implements StoreStart {
 
     private void check() {
         try {
-            OpenedStore found = parts.wiring().openStore(false);
+            OpenedStore found =
+                    parts.wiring().openStore(false, (store, mark) -> identified = new Identified(store, mark));
             opening.complete(found);
             StoreAdmission admission = new StoreAdmission(parts.config(), parts.runtime(), parts.wiring(), found);
             admission.requireOwn(false);
@@ -162,6 +166,14 @@ final class DeferredStoreStart implements StoreStart {
             throw error;
         });
         return Objects.requireNonNull(verified).store();
+    }
+
+    /** The store while its checks run, if it has the identity that the quorum has recorded. */
+    private Optional<ObjectStore> identifiedStore() {
+        Identified found = identified;
+        return verified == null && found != null && found.mark.equals(assumed) && !rejection.isDone()
+                ? Optional.of(found.store)
+                : Optional.empty();
     }
 
     @Override
