@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the events of a seed on Apache Kafka and on Freshet, and compares them. This is the main class of {@code tests/bad-day.sh}. */
@@ -94,7 +95,9 @@ public final class BadDay {
         if (kafkaResult != null) {
             report.step("the run on Kafka", () -> kafka.putAll(onKafka(kafkaResult)));
         }
-        report.step("the run on Freshet", () -> onFreshet(kafka));
+        if (kafkaResult == null || !kafka.isEmpty()) {
+            report.step("the run on Freshet", () -> onFreshet(kafka));
+        }
         // The events cause errors in the logs, and stops that time out.
         Incidents.takeExcept().stream()
                 .filter(incident -> incident.contains("LEAK"))
@@ -115,7 +118,7 @@ public final class BadDay {
         if (!Files.exists(file) || !Files.readString(file).startsWith(header)) {
             try {
                 Files.writeString(file, header + runKafka("kafka"));
-            } catch (ConditionTimeoutException e) {
+            } catch (ConditionTimeoutException | TerminalFailureException e) {
                 // On a busy machine, a new Kafka broker occasionally fails to register and exits.
                 System.out.println("  Kafka did not start; trying once more");
                 Files.writeString(file, header + runKafka("kafka-again"));
