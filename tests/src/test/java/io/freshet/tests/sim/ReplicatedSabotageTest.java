@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,12 +87,17 @@ class ReplicatedSabotageTest {
         });
     }
 
-    /** @param firstSeed the seed that last found the bug */
+    /**
+     * Skips the seeds in which the bug has only another symptom.
+     *
+     * @param firstSeed the seed that last found the bug
+     */
     private void requireFound(int firstSeed, String violation, Sabotage sabotage) {
+        Pattern expected = Pattern.compile(violation);
         String found = null;
         int seed = firstSeed;
         try (StatePool states = new StatePool(directory)) {
-            while (found == null && seed < firstSeed + MAX_SEEDS) {
+            while ((found == null || !expected.matcher(found).find()) && seed < firstSeed + MAX_SEEDS) {
                 found = Simulation.runOnReplicas(seed++, sabotage, states, null).violation();
             }
         }
@@ -228,7 +234,7 @@ class ReplicatedSabotageTest {
 
     @Test
     void findsThatAReplicaIsReplacedWithoutTheTrim() {
-        requireFound(5, TOO_FEW_COPIES, new Sabotage() {
+        requireFound(10, TOO_FEW_COPIES, new Sabotage() {
             @Override
             public WalRegistry registry(WalRegistry real) {
                 Set<Object> untrimmed = new HashSet<>();
