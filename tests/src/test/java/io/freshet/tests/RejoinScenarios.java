@@ -69,7 +69,7 @@ public final class RejoinScenarios {
         int code = 0;
         try (Cluster cluster = Cluster.of(directory, nodes)
                 .settings(settings(wal, directory))
-                .nodeSettings(node -> isDedicated && node.isVoter() ? controllerOnly(node) : Map.of())
+                .nodeSettings(node -> isDedicated ? dedicated(node) : Map.of())
                 .in(network)
                 .start()) {
             new RejoinScenarios(network, cluster).run(wal);
@@ -101,7 +101,11 @@ public final class RejoinScenarios {
         return settings;
     }
 
-    private static Map<String, String> controllerOnly(LocalClusterNode node) {
+    /** Only the voters have replicas, or a broker would keep its own and that of the other broker. */
+    private static Map<String, String> dedicated(LocalClusterNode node) {
+        if (!node.isVoter()) {
+            return Map.of("wal.replica.enable", "false");
+        }
         String address = node.hosts().controllers() + ":" + node.controllerPort();
         return Map.of("process.roles", "controller", "listeners", "CONTROLLER://" + address);
     }
