@@ -29,13 +29,16 @@ class ClusterRecoveryST {
     private static final long DETECTED_MS = 5 * SESSION_MS;
     private static final long WRITABLE_MS = 15_000;
 
+    /** A takeover waits if two replicas of its WAL have failed; see {@link LostReplicasST}. */
+    private static final Map<String, String> REPLICAS_ON_VOTERS = Map.of("wal.replica.enable", "false");
+
     @TempDir
     Path directory;
 
     @Test
     @LongRun
     void twoOfFiveBrokersDieAtOnceAndAreRecoveredSideBySide() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, REPLICAS_ON_VOTERS)) {
             killAtOnce(cluster, List.of(4, 5)); // not voters: no election comes between
         }
     }
@@ -43,7 +46,7 @@ class ClusterRecoveryST {
     @Test
     @LongRun
     void theControllerDiesAtTheMomentOfAnotherBroker() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(directory, 5, REPLICAS_ON_VOTERS)) {
             killAtOnce(cluster, List.of(cluster.controller(), 5));
         }
     }

@@ -7,6 +7,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,6 +38,14 @@ class KafkaErrorsTest {
         assertThat(KafkaErrors.recordCodeOf(error)).isNotEqualTo(Errors.NONE);
         assertThat(KafkaErrors.recordCodeOf(error) == Errors.UNKNOWN_SERVER_ERROR)
                 .isEqualTo(kind == ErrorKind.INTERNAL);
+    }
+
+    @Test
+    void aTaskThatIsRejectedDuringAShutdownIsRetriable() {
+        Throwable error = new CompletionException(new RejectedExecutionException());
+        assertThat(KafkaErrors.codeOf(ApiKeys.FETCH, error)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(Errors.forException(KafkaErrors.exceptionOf(ApiKeys.OFFSET_COMMIT, error)))
+                .isEqualTo(Errors.NOT_COORDINATOR);
     }
 
     @Test

@@ -231,6 +231,20 @@ class S3WalTest {
     }
 
     @Test
+    void anAbandonedWalFailsItsEntriesWithoutWaitingForTheStore() {
+        Owner owner = cluster.open();
+        cluster.bucket.network = (op, key) -> new Fate(-1, 10, false, -1);
+        SimEntry inFlight = owner.append(1, 0, "a");
+        cluster.runtime.advance(1);
+        FreshetException cause = new FreshetException(ErrorKind.FENCED, "The session has ended");
+        owner.wal().abandon(cause);
+        SimEntry later = owner.append(1, 1, "b");
+        cluster.runtime.advance(1);
+        assertThat(List.of(inFlight.failure(), later.failure())).containsOnly(cause);
+        assertThat(owner.wal().failure()).contains(cause);
+    }
+
+    @Test
     void anOversizedRecordIsRejectedAndNotHandedOver() {
         Owner owner = cluster.open();
         SimEntry entry = new SimEntry(1, 1, 0, "x", new byte[0]);
