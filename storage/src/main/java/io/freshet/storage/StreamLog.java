@@ -169,7 +169,7 @@ public interface StreamLog {
 
     /**
      * Aborted transactions of the committed segments that overlap {@code [fromOffset, toOffset)}. The list is never incomplete:
-     * the call fails with INVALID if a trim has removed the segment of {@code fromOffset}, and with FENCED if the stream was
+     * unless it is in memory, the call fails with INVALID if a trim has removed the segment of {@code fromOffset}, and with FENCED if the stream was
      * deleted or has a newer leader epoch.
      */
     CompletableFuture<List<SegmentCheckpoint.AbortedTransaction>> abortedTransactions(long fromOffset, long toOffset);

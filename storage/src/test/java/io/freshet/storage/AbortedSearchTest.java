@@ -2,6 +2,7 @@
 package io.freshet.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.fake.StorageFixture;
@@ -89,6 +90,16 @@ class AbortedSearchTest extends OneBrokersStorage implements SegmentCheckpoint.S
         StreamLog reopened = fixture.sim.await(fixture.storage().open(1, leaderEpoch, this));
 
         assertThat(fixture.sim.await(reopened.abortedTransactions(0, 1))).containsExactly(transaction);
+    }
+
+    @Test
+    void anEarlierOwnershipDoesNotUseItsIncompleteList() {
+        upload(2, 0);
+        StreamLog earlier = owner.log();
+        int leaderEpoch = fixture.metadata.moveStream(1, StorageFixture.BROKER_ID);
+        fixture.sim.await(fixture.storage().open(1, leaderEpoch, this));
+        assertThatThrownBy(() -> fixture.sim.await(earlier.abortedTransactions(0, 1)))
+                .hasMessageContaining("was deleted or moved");
     }
 
     @Test

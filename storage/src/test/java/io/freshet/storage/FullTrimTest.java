@@ -145,11 +145,13 @@ class FullTrimTest extends OneBrokersStorage {
     }
 
     @Test
-    void abortedTransactionsAreUnknownAfterTheStreamMovedOrWasDeleted() {
+    void abortedTransactionsOutsideTheTailAreUnknownAfterTheStreamMovedOrWasDeleted() {
         TestOwner owner = startWith(5);
         fixture.uploadNow();
 
         fixture.metadata.moveStream(1, 99);
+        assertThat(owner.log().abortedTransactions(0, 1)).isCompletedWithValue(List.of());
+        owner.log().segmentsReplaced(owner.endOffset());
         assertThat(kindOf(owner.log().abortedTransactions(0, 1))).isEqualTo(ErrorKind.FENCED);
 
         fixture.metadata.deleteStream(1);

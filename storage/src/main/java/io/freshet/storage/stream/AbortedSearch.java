@@ -10,6 +10,7 @@ import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.storage.tail.StreamTail;
+import io.freshet.storage.tail.StreamTails;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -21,12 +22,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /**
  * Finds the aborted transactions of committed segments. A segment lists the transactions whose marker it contains, so the search
  * continues after the requested range until all transactions that began in or before the range have ended. Without transactions,
- * it reads only the trailers of the range itself, and for records in the tail it reads none. Thread-safe.
+ * it reads only the trailers of the range itself, and for records in the tail it reads neither them nor the manifest. Thread-safe.
  */
 final class AbortedSearch {
     private static final int PAGE_SEGMENTS = 16;
     private static final int MAX_CACHED_SEGMENTS = 1024;
 
+    private final StreamTails.Opening opening;
     private final StreamTail tail;
     private final int leaderEpoch;
     private final StreamMetadata metadata;
@@ -38,8 +40,9 @@ final class AbortedSearch {
     /** @param stableOffset no transaction that began below it was open at the segment's end; negative if that is unknown */
     private record Summary(StreamSegment segment, List<AbortedTransaction> aborted, long stableOffset) {}
 
-    AbortedSearch(StreamTail tail, int leaderEpoch, StateChains owner, StreamParts parts) {
-        this.tail = tail;
+    AbortedSearch(StreamTails.Opening opening, int leaderEpoch, StateChains owner, StreamParts parts) {
+        this.opening = opening;
+        this.tail = opening.tail();
         this.leaderEpoch = leaderEpoch;
         this.metadata = parts.metadata();
         this.reader = parts.reader();
@@ -49,7 +52,7 @@ final class AbortedSearch {
     CompletableFuture<List<AbortedTransaction>> overlapping(long fromOffset, long toOffset) {
         return RetryLoop.start(() -> owner.aborts()
                 .overlapping(fromOffset, toOffset)
-                .filter(recent -> requireOwned().startOffset() <= fromOffset)
+                .filter(recent -> opening.isLatest()) // a later owner has its own list
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> ManifestRetry.whileMissing(() -> new Search(fromOffset, toOffset).run())));
     }

@@ -11,6 +11,7 @@ import io.freshet.storage.StoredRange;
 import io.freshet.storage.StreamAppend;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.tail.StreamTail;
+import io.freshet.storage.tail.StreamTails;
 import io.freshet.storage.tail.WalLane;
 import io.freshet.wal.Urgency;
 import java.nio.ByteBuffer;
@@ -52,20 +53,20 @@ final class OpenStream implements StreamLog {
     /** @param openedEndOffset end of the committed segments when the stream was opened */
     OpenStream(
             StreamParts parts,
-            StreamTail tail,
+            StreamTails.Opening opening,
             int leaderEpoch,
             StateChains chains,
             long openedEndOffset,
             Optional<SegmentCheckpoint> openedCheckpoint) {
         this.parts = parts;
-        this.tail = tail;
+        this.tail = opening.tail();
         this.leaderEpoch = leaderEpoch;
         this.openedEndOffset = openedEndOffset;
         this.openedCheckpoint = openedCheckpoint;
         this.segments = new SegmentWindow(tail.streamId(), parts.metadata());
         this.reads = new StreamReads(tail, segments, parts);
         this.timestamps = new TimestampSearch(tail, parts.metadata(), parts.reader());
-        this.aborted = new AbortedSearch(tail, leaderEpoch, chains, parts);
+        this.aborted = new AbortedSearch(opening, leaderEpoch, chains, parts);
         this.chains = chains;
         this.copiedEndOffset = new AtomicLong(tail.startOffset() == openedEndOffset ? openedEndOffset : 0);
         this.lane = parts.lanes().defaultLane();

@@ -100,7 +100,7 @@ public final class StreamOpener {
             parts.uploader().pending(waiting);
             parts.backpressure().check();
         }
-        return new OpenStream(parts, tail, leaderEpoch, chains, openedEnd, checkpoint);
+        return new OpenStream(parts, opening, leaderEpoch, chains, openedEnd, checkpoint);
     }
 
     /** The tail in this process, brought up to what the quorum has committed, or a new one. */

@@ -114,6 +114,10 @@ public final class StreamTail {
         access.requireOpening(opening);
     }
 
+    synchronized boolean isLatestOpening(long opening) {
+        return access.isLatest(opening);
+    }
+
     /** Whether anybody has begun to open the stream since this tail was made. */
     synchronized boolean isClaimed() {
         return access.isClaimed();

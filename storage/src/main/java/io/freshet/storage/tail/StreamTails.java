@@ -27,6 +27,11 @@ public final class StreamTails {
      * @param number this opening among those of the tail
      */
     public record Opening(StreamTail tail, long number) {
+        /** False once the stream has been opened again, or its tail was dropped. */
+        public boolean isLatest() {
+            return tail.isLatestOpening(number);
+        }
+
         /** Fails with FENCED if another opening has begun since. */
         public void require() {
             tail.requireOpening(number);

@@ -58,9 +58,13 @@ final class TailAccess {
         openings++;
     }
 
+    boolean isLatest(long opening) {
+        return opening == openings;
+    }
+
     /** Fails with FENCED if another opening has begun since, or the tail was dropped. */
     void requireOpening(long opening) {
-        if (opening != openings) {
+        if (!isLatest(opening)) {
             throw new FreshetException(
                     ErrorKind.FENCED, "Stream " + streamId + " has been reopened; use the latest handle");
         }
