@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaDirectory implements ReplicaDisk {
     /** The JDK copies each read through a direct buffer of its size, and keeps that buffer. */
     private static final int MAX_READ_BYTES = 1 << 20;
+
+    /** A sync after a write that extends a file also commits the file system's metadata, so small writes extend it by this much. */
+    static final int EXTENSION_BYTES = 256 << 10;
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(EXTENSION_BYTES);
 
     private final Path path;
     private final DirectWriter directWriter = new DirectWriter();
@@ -88,6 +94,9 @@ public final class ReplicaDirectory implements ReplicaDisk {
         private final FileChannel channel;
         private @Nullable FileChannel direct;
 
+        /** A lower bound of the file's size. */
+        private long knownBytes;
+
         OpenFile(Path file) throws IOException {
             this.file = file;
             this.channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -121,11 +130,29 @@ public final class ReplicaDirectory implements ReplicaDisk {
         @Override
         public void writeUncached(long position, List<ByteBuffer> parts) throws IOException {
             direct = direct == null ? directWriter.open(file) : direct;
+            List<ByteBuffer> all = withExtension(position, parts);
             if (direct == null) {
-                write(position, parts);
+                write(position, all);
             } else {
-                directWriter.write(direct, position, parts);
+                directWriter.write(direct, position, all);
             }
+        }
+
+        private List<ByteBuffer> withExtension(long position, List<ByteBuffer> parts) throws IOException {
+            long end = position;
+            for (ByteBuffer part : parts) {
+                end += part.remaining();
+            }
+            if (end - position > EXTENSION_BYTES / 8 || end <= knownBytes) {
+                return parts;
+            }
+            knownBytes = channel.size();
+            if (end <= knownBytes) {
+                return parts;
+            }
+            List<ByteBuffer> extended = new ArrayList<>(parts);
+            extended.add(ZEROS.duplicate());
+            return extended;
         }
 
         @Override

@@ -35,7 +35,7 @@ public interface ReplicaDisk {
         /** Consumes {@code parts}. A power loss before {@link #sync} can discard any of them. */
         void write(long position, List<ByteBuffer> parts) throws IOException;
 
-        /** As {@link #write}, for whole blocks that nobody is expected to read. */
+        /** As {@link #write}, for whole blocks that nobody is expected to read. It may extend the file further, with zeros. */
         default void writeUncached(long position, List<ByteBuffer> parts) throws IOException {
             write(position, parts);
         }

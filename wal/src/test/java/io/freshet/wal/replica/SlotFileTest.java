@@ -79,7 +79,8 @@ class SlotFileTest {
     @Test
     void theFormatIsStable() throws IOException {
         // Checksum, salt, size, index, slots in earlier groups, broker, WAL epoch, slot, body.
-        ByteBuffer golden = ByteBuffer.allocate(8192)
+        // The first group has extended the file, so the second one does not.
+        ByteBuffer golden = ByteBuffer.allocate(4096 + ReplicaDirectory.EXTENSION_BYTES)
                 .put(
                         0,
                         hex(
