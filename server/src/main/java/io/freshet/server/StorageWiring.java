@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -227,7 +228,7 @@ public final class StorageWiring {
                 new CatchUpThrottle(
                         runtime.clock(),
                         runtime.scheduler(),
-                        List.of(() -> seen("freshet.network.produce"), () -> seen("freshet.network.loop.delay")),
+                        List.of(histogram("freshet.network.produce"), histogram("freshet.network.loop.delay")),
                         runtime.meters()));
         ObjectSegmentReader reader = opened.add(
                 "segment reader",
@@ -261,9 +262,14 @@ public final class StorageWiring {
         return opened.add("streams", StreamStorage.open(storageConfig(), parts, checkpoints, target));
     }
 
-    /** What the front end has counted in one of its histograms. */
-    private CatchUpThrottle.TailRequests seen(String name) {
-        Timer timer = runtime.meters().find(name).timer();
+    /** One of the front end's histograms, which may not be registered yet. A search visits all meters, so its result is kept. */
+    private Supplier<CatchUpThrottle.TailRequests> histogram(String name) {
+        AtomicReference<@Nullable Timer> found = new AtomicReference<>();
+        return () -> seen(found.updateAndGet(
+                timer -> timer != null ? timer : runtime.meters().find(name).timer()));
+    }
+
+    private static CatchUpThrottle.TailRequests seen(@Nullable Timer timer) {
         if (timer == null) {
             return CatchUpThrottle.TailRequests.NONE;
         }

@@ -70,9 +70,6 @@ import org.slf4j.LoggerFactory;
 public final class NettyKafkaServer implements KafkaServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyKafkaServer.class);
 
-    /** So often one loop or another is asked how late it is. */
-    private static final int PROBE_PERIOD_MS = 10;
-
     private static final int CORES_PER_BULK_LOOP = 8;
     private static final int HANDSHAKES_WAITING = 10_000;
     private static final long BULK_MEMORY_BYTES = 32 << 20;
@@ -123,26 +120,13 @@ public final class NettyKafkaServer implements KafkaServer {
         int number = 0;
         for (EventExecutor loop : eventLoops) {
             handshakeQueues.put(loop, new HandshakeQueue(schedulerOn(loop)));
-            probe(loop, number++, idleness, TimeUnit.MILLISECONDS.toNanos((long) PROBE_PERIOD_MS * threads));
+            int index = number++;
+            new LoopProbe(schedulerOn(loop), parts.clock(), threads, parts.metrics()::produceCount, delayNs -> {
+                        parts.metrics().loopDelayed(delayNs);
+                        idleness.note(index);
+                    })
+                    .start();
         }
-    }
-
-    /**
-     * Measures how late a loop comes to its tasks. A request that arrives while the loop is busy waits unseen in its socket: its
-     * own time begins only when it is read. What a loop has missed it makes up for at once, so that a long delay counts as often
-     * as it was long.
-     */
-    private void probe(EventExecutor loop, int number, LoopIdleness idleness, long periodNanos) {
-        long[] dueNanos = {parts.clock().nanoTime() + periodNanos};
-        loop.scheduleAtFixedRate(
-                () -> {
-                    parts.metrics().loopDelayed(Math.max(0, parts.clock().nanoTime() - dueNanos[0]));
-                    dueNanos[0] += periodNanos;
-                    idleness.note(number);
-                },
-                periodNanos,
-                periodNanos,
-                TimeUnit.NANOSECONDS);
     }
 
     /** See {@link io.freshet.protocol.KafkaServers#start}. */

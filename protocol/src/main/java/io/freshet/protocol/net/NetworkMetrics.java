@@ -183,6 +183,10 @@ final class NetworkMetrics {
         return found;
     }
 
+    long produceCount() {
+        return produces.count();
+    }
+
     /** An event loop came {@code nanos} too late to what was due. */
     void loopDelayed(long nanos) {
         loopDelays.record(nanos, TimeUnit.NANOSECONDS);
