@@ -70,9 +70,7 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/main/java</root>
-                <root>${project.basedir}/../features/link/src/harness/java</root>
                 <root>${project.basedir}/../features/schemas/src/harness/java</root>
-                <root>${project.basedir}/../features/tables/src/harness/java</root>
                 <root>${project.basedir}/../features/zones/src/harness/java</root>
               </compileSourceRoots>
             </configuration>

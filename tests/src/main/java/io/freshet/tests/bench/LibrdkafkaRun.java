@@ -4,14 +4,26 @@ package io.freshet.tests.bench;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** The result of {@code tests/bench/keyed.py}, a librdkafka producer with default settings. */
+/** The result of a librdkafka load in {@code tests/bench}. The working directory must be the root of the source tree. */
 record LibrdkafkaRun(double p50Ms, double p99Ms, double seconds) {
-    /** The working directory must be the root of the source tree. */
+    /** One producer with default settings. The latency ends with the acknowledgment. */
     static LibrdkafkaRun produce(String bootstrap, String topic, long records, int maxRecordsPerSecond)
+            throws IOException, InterruptedException {
+        return run("keyed.py", bootstrap, topic, records, maxRecordsPerSecond);
+    }
+
+    /** Many producers of small records, and groups that tail them. The latency ends with the receipt. */
+    static LibrdkafkaRun services(String bootstrap, String topic, long records, int recordsPerSecond)
+            throws IOException, InterruptedException {
+        return run("services.py", bootstrap, topic, records, recordsPerSecond);
+    }
+
+    private static LibrdkafkaRun run(
+            String script, String bootstrap, String topic, long records, int maxRecordsPerSecond)
             throws IOException, InterruptedException {
         Process python = new ProcessBuilder(
                         "tests/target/python/bin/python",
-                        "tests/bench/keyed.py",
+                        "tests/bench/" + script,
                         bootstrap,
                         topic,
                         Long.toString(records),
@@ -20,7 +32,7 @@ record LibrdkafkaRun(double p50Ms, double p99Ms, double seconds) {
                 .start();
         String[] figures = new String(python.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(" ", -1);
         if (python.waitFor() != 0) {
-            throw new IOException("keyed.py failed. If confluent_kafka is missing, run .ci/install");
+            throw new IOException(script + " failed. If confluent_kafka is missing, run .ci/install");
         }
         return new LibrdkafkaRun(
                 Double.parseDouble(figures[0]), Double.parseDouble(figures[1]), Double.parseDouble(figures[2]));

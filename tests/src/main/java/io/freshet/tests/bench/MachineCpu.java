@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** CPU seconds of the machine and of this process with its ended children since their starts, from {@code /proc}. */
 public final class MachineCpu {
@@ -32,9 +33,21 @@ public final class MachineCpu {
         return seconds("self", LAST_OF_CHILDREN);
     }
 
-    /** User and system time of one process, without its children. */
-    static double processSeconds(long pid) {
-        return seconds(Long.toString(pid), LAST_OF_PROCESS);
+    /** User and system time of a JVM, without its JIT compiler threads that still run. */
+    static double secondsWithoutCompilers(long pid) throws IOException {
+        double seconds = seconds(Long.toString(pid), LAST_OF_PROCESS);
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).contains(" Compiler")) {
+                        seconds -= seconds(pid + "/task/" + thread.getFileName(), LAST_OF_PROCESS);
+                    }
+                } catch (IOException | UncheckedIOException ended) {
+                    // Its time stays in the total.
+                }
+            }
+        }
+        return seconds;
     }
 
     private static double seconds(String process, int lastField) {

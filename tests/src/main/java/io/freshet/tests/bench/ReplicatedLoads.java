@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.common.runtime.Threads;
 import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.PerfTools.Latency;
 import io.freshet.tests.bench.PerfTools.Transfer;
 import io.freshet.tests.bench.cluster.ClusterBench;
 import io.freshet.tests.kit.ServerProcess;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -21,13 +24,19 @@ record ReplicatedLoads(Path home, Column column, HeadlineLoads.Size size, Headli
     /** Three brokers and a client must not saturate two cores. */
     private static final int STEADY_RATE = 1000;
 
+    private static final int SERVICES_RATE = 500;
+
+    /** Longer than the replicated WAL waits with an upload. */
+    private static final Duration REST = Duration.ofSeconds(11);
+
+    private static final String SERVICES = "Three nodes, services";
     private static final String STEADY = "Three nodes, 1 MB/s, ";
 
     /** For each second of a run's nominal duration. The simulated store keeps all of them in memory. */
     private static final long UNTHROTTLED_RECORDS = 48 * 1024;
 
     @Override
-    public void run(List<ServerProcess> brokers, String topic) throws Exception {
+    public void run(List<ServerProcess> brokers, String topic, String servicesTopic) throws Exception {
         ServerProcess first = brokers.get(0);
         PerfTools tools =
                 new PerfTools(home, first.bootstrap(), first.directory().resolve("client.log"));
@@ -39,15 +48,17 @@ record ReplicatedLoads(Path home, Column column, HeadlineLoads.Size size, Headli
         for (int round = 0; round < size.rounds(); round++) {
             begin(brokers, tools);
             Latency java = tools.produceAtRate(topic, 2 * steady, 2 * steady, STEADY_RATE, List.of());
-            addLatency("Java", java.p50Ms(), java.p99Ms());
+            addLatency(STEADY + "Java", java.p50Ms(), java.p99Ms());
             begin(brokers, tools);
             LibrdkafkaRun librdkafka = LibrdkafkaRun.produce(first.bootstrap(), topic, 2 * steady, STEADY_RATE);
-            addLatency("librdkafka", librdkafka.p50Ms(), librdkafka.p99Ms());
+            addLatency(STEADY + "librdkafka", librdkafka.p50Ms(), librdkafka.p99Ms());
         }
+        measureServices(brokers, tools, servicesTopic);
         for (int round = 0; round < size.rounds(); round++) {
-            measure("Java producer", brokers, tools, () -> tools.produce(topic, unthrottled, List.of()));
+            measure("Java producer", REST, brokers, tools, () -> tools.produce(topic, unthrottled, List.of()));
             measure(
                     "librdkafka producer",
+                    REST,
                     brokers,
                     tools,
                     () -> new Transfer(
@@ -56,19 +67,51 @@ record ReplicatedLoads(Path home, Column column, HeadlineLoads.Size size, Headli
                                     .seconds()));
         }
         for (int round = 0; round < size.rounds(); round++) {
-            measure("Java consumer", brokers, tools, () -> tools.consume(topic, 2 * unthrottled * size.rounds()));
+            measure(
+                    "Java consumer",
+                    Duration.ZERO,
+                    brokers,
+                    tools,
+                    () -> tools.consume(topic, 2 * unthrottled * size.rounds()));
+        }
+        for (int round = 0; round < size.rounds(); round++) {
+            double before = begin(brokers, tools);
+            Threads.pause(REST);
+            table.add(
+                    column,
+                    "Three nodes, idle: CPU of all brokers (cores)",
+                    2,
+                    (cpuSeconds(brokers) - before) / REST.toSeconds());
         }
     }
 
-    private void addLatency(String client, double p50Ms, double p99Ms) {
-        table.add(column, STEADY + client + ": p50 (ms)", 0, p50Ms);
-        table.add(column, STEADY + client + ": p99 (ms)", 0, p99Ms);
+    private void measureServices(List<ServerProcess> brokers, PerfTools tools, String topic) throws Exception {
+        long records = 2L * SERVICES_RATE * size.seconds();
+        LibrdkafkaRun.services(tools.bootstrap(), topic, 3 * records, SERVICES_RATE);
+        for (int round = 0; round < size.rounds(); round++) {
+            double before = begin(brokers, tools);
+            LibrdkafkaRun run = LibrdkafkaRun.services(tools.bootstrap(), topic, records, SERVICES_RATE);
+            addLatency(SERVICES + ", from send to receipt", run.p50Ms(), run.p99Ms());
+            table.add(
+                    column,
+                    SERVICES + ": CPU of all brokers (cores)",
+                    2,
+                    (cpuSeconds(brokers) - before) / run.seconds());
+        }
     }
 
-    private void measure(String client, List<ServerProcess> brokers, PerfTools tools, Callable<Transfer> load)
+    private void addLatency(String load, double p50Ms, double p99Ms) {
+        table.add(column, load + ": p50 (ms)", 0, p50Ms);
+        table.add(column, load + ": p99 (ms)", 0, p99Ms);
+    }
+
+    /** @param rest how long the CPU time still counts after the load */
+    private void measure(
+            String client, Duration rest, List<ServerProcess> brokers, PerfTools tools, Callable<Transfer> load)
             throws Exception {
         double before = begin(brokers, tools);
         Transfer transfer = load.call();
+        Threads.pause(rest);
         String name = "Three nodes, " + client;
         table.add(column, name + " (MiB/s)", 1, transfer.mib() / transfer.seconds());
         table.add(column, name + ": CPU of all brokers (s/GiB)", 1, (cpuSeconds(brokers) - before) / transfer.gib());
@@ -80,7 +123,12 @@ record ReplicatedLoads(Path home, Column column, HeadlineLoads.Size size, Headli
         return cpuSeconds(brokers);
     }
 
-    private static double cpuSeconds(List<ServerProcess> brokers) {
-        return brokers.stream().mapToDouble(ServerProcess::cpuSeconds).sum();
+    /** Without the JIT compilers, which stay busy for minutes if three brokers share two cores. */
+    private static double cpuSeconds(List<ServerProcess> brokers) throws IOException {
+        double seconds = 0;
+        for (ServerProcess broker : brokers) {
+            seconds += MachineCpu.secondsWithoutCompilers(broker.handle().pid());
+        }
+        return seconds;
     }
 }

@@ -4,13 +4,7 @@ package io.freshet.tests.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.List;
 import java.util.Map;
-import javax.net.ServerSocketFactory;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 
 /** One key for either server's TLS listener, and what a client needs to trust it. */
 final class TlsAccess {
@@ -63,20 +57,6 @@ final class TlsAccess {
                 keys.toString(),
                 "ssl.keystore.password",
                 PASSWORD);
-    }
-
-    /** Creates TLS listeners with this key. */
-    ServerSocketFactory serverSockets() throws IOException, GeneralSecurityException {
-        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        managers.init(KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(managers.getKeyManagers(), null, null);
-        return context.getServerSocketFactory();
-    }
-
-    /** The options with which a JVM trusts this key. */
-    List<String> trustOptions() {
-        return List.of("-Djavax.net.ssl.trustStore=" + keys, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD);
     }
 
     Map<String, String> client() {

@@ -123,31 +123,6 @@ final class Workloads {
         return Map.of("MB/s", bytes / MIB / seconds, CPU, (server.cpuSeconds() - cpuBefore) / (bytes / GIB));
     }
 
-    /** Produces {@code bytes} to the partitions in turn, one batch at a time, so that they grow at the same rate. */
-    void fillEvenly(String topic, int partitions, long bytes) {
-        // One open batch for each partition must fit in half of the producer's buffer.
-        int batchBytes = Math.max(16 << 10, Math.min(256 << 10, (32 << 20) / partitions));
-        int batchRecords = batchBytes / (RECORD_BYTES + 16);
-        long partitionRecords = bytes / RECORD_BYTES / partitions;
-        AtomicReference<Exception> failure = new AtomicReference<>();
-        try (KafkaProducer<byte[], byte[]> producer =
-                producer(Map.of("linger.ms", "10", "batch.size", Integer.toString(batchBytes)))) {
-            byte[] payload = payload();
-            for (long sent = 0; sent < partitionRecords; sent += batchRecords) {
-                for (int partition = 0; partition < partitions; partition++) {
-                    for (long i = Math.min(batchRecords, partitionRecords - sent); i > 0; i--) {
-                        producer.send(new ProducerRecord<>(topic, partition, null, payload), (metadata, error) -> {
-                            if (error != null) {
-                                failure.set(error);
-                            }
-                        });
-                    }
-                }
-            }
-        }
-        failOn(failure);
-    }
-
     /** Produces {@code recordsPerSecond} for {@code duration}: latency from send to acknowledgement. */
     Map<String, Double> produceAtRate(String topic, int recordsPerSecond, Duration duration) {
         return produceAtRate(topic, recordsPerSecond, duration, 1, Map.of("linger.ms", "0"))

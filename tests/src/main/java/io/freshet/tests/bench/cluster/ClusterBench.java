@@ -32,6 +32,8 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
     private static final int PARTITIONS = 100;
     private static final String LOADED_TOPIC = "loaded";
     private static final int LOADED_PARTITIONS = 18;
+    private static final String SERVICES_TOPIC = "services";
+    private static final int SERVICES_PARTITIONS = 120;
     private static final int RECORD_BYTES = 16_384;
 
     /** The pattern is repeated, so that a compressing file system holds a large topic in little space. */
@@ -41,9 +43,9 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
     private static final long GIB = 1L << 30;
     private static final Duration CALM = Duration.ofSeconds(10);
 
-    /** Runs on a topic with replication factor 3 and {@code min.insync.replicas=2}. */
+    /** Runs on topics with replication factor 3 and {@code min.insync.replicas=2}. */
     public interface Loads {
-        void run(List<ServerProcess> brokers, String topic) throws Exception;
+        void run(List<ServerProcess> brokers, String topic, String servicesTopic) throws Exception;
     }
 
     public void measureKafka(Path libraries, Path directory) throws Exception {
@@ -60,6 +62,7 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
                 .distribution(distribution)
                 .settings(settings)
                 .settings(Map.of("balance.enabled", "false"))
+                .nodeSettings(node -> Map.of("broker.rack", "rack-" + node.id() % Nodes.VOTERS))
                 .environment(Map.of("KAFKA_HEAP_OPTS", System.getenv().getOrDefault("KAFKA_HEAP_OPTS", "")))
                 .environment(environment)
                 .prepare();
@@ -75,12 +78,10 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
         try (ClusterAdmin admin = new ClusterAdmin(nodes.bootstrap())) {
             admin.awaitBrokers(Nodes.VOTERS);
             if (loads.isPresent()) {
-                admin.create(
-                        LOADED_TOPIC,
-                        Nodes.assignment(LOADED_PARTITIONS, Nodes.VOTERS),
-                        Map.of("min.insync.replicas", "2"));
-                admin.awaitPreferred(LOADED_TOPIC);
-                loads.get().run(nodes.processes().subList(0, Nodes.VOTERS), LOADED_TOPIC);
+                createReplicated(admin, LOADED_TOPIC, LOADED_PARTITIONS);
+                createReplicated(admin, SERVICES_TOPIC, SERVICES_PARTITIONS);
+                loads.get().run(nodes.processes().subList(0, Nodes.VOTERS), LOADED_TOPIC, SERVICES_TOPIC);
+                admin.delete(SERVICES_TOPIC);
                 admin.delete(LOADED_TOPIC); // a killed Kafka broker would have to recover it
             }
             if (failures > 0) {
@@ -90,6 +91,11 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
                 expand(nodes, admin);
             }
         }
+    }
+
+    private static void createReplicated(ClusterAdmin admin, String topic, int partitions) throws Exception {
+        admin.create(topic, Nodes.assignment(partitions, Nodes.VOTERS), Map.of("min.insync.replicas", "2"));
+        admin.awaitPreferred(topic);
     }
 
     private void expand(Nodes nodes, ClusterAdmin admin) throws Exception {

@@ -7,8 +7,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
@@ -22,13 +20,11 @@ import org.apache.kafka.common.utils.Utils;
 
 /** The listener of a {@link Store}, which applies faults and latency and counts requests. Uses one thread per connection. */
 final class Frontend {
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int[] STRAY_STATUSES = {400, 499, 307, 502, 408, 403, 404, 401};
 
     final StoreCounters counters = new StoreCounters();
     final LongAdder faulted = new LongAdder();
-    final LongAdder cpuNanos = new LongAdder();
     volatile StoreLatency latency = StoreLatency.none();
     volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
 
@@ -104,13 +100,11 @@ final class Frontend {
             OutputStream out = new BufferedOutputStream(client.getOutputStream());
             byte[] buffer = new byte[HttpMessage.BUFFER_BYTES];
             while (!client.isClosed()) {
-                long cpuBefore = THREADS.getCurrentThreadCpuTime();
                 HttpMessage head = HttpMessage.readHead(in);
                 // A read that was blocked when its socket was closed can still return data that arrived later.
                 if (!client.isClosed()) {
                     exchange(client, head, out, server, buffer);
                 }
-                cpuNanos.add(THREADS.getCurrentThreadCpuTime() - cpuBefore);
             }
         } catch (IOException e) {
             // One side closed its connection.

@@ -169,11 +169,6 @@ public final class Store implements Closeable {
         frontend.counters.reset();
     }
 
-    /** The CPU time that the threads of the store's connections have used in this JVM. */
-    public double frontendCpuSeconds() {
-        return frontend.cpuNanos.sum() / 1e9;
-    }
-
     /** Holds requests and responses. Unlike with {@link Fault#HANGS}, the requests take effect after {@link #resume}. */
     public void pause() {
         if (frontend.resumed.isDone()) {
