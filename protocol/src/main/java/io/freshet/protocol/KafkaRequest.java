@@ -79,6 +79,11 @@ public interface KafkaRequest extends Caller {
     /** Runs {@code action}, which must not block, when the connection has ended; at once if it has. */
     void whenDisconnected(Runnable action);
 
+    /** Whether the connection is known to have ended. */
+    default boolean isDisconnected() {
+        return false;
+    }
+
     /** Closes the connection without a response. */
     void disconnect(String reason);
 

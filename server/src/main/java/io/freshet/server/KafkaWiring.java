@@ -10,7 +10,7 @@ import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AuthorizationChecks;
 import io.freshet.broker.api.Permissions;
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.ServerConfig;
@@ -103,6 +103,7 @@ final class KafkaWiring {
     private final NodeRuntime runtime;
     private final JmxWiring jmx;
     private final Lease lease;
+    private final RequestWaits waits;
     private final BrokerConfigs brokerConfigs;
     private final AbstractConfig liveValues;
     private final TopicConfigs topicConfigs;
@@ -141,6 +142,8 @@ final class KafkaWiring {
         this.jmx = jmx;
         this.brokerConfigs = brokerConfigs;
         this.lease = lease;
+        this.waits = new RequestWaits(runtime.scheduler());
+        lease.addListener(waits::wake);
         this.permissions = permissions;
         this.tokens = tokens;
         this.traffic = new TrafficByTopic(config.kafka().rack().orElse(""));
@@ -169,6 +172,7 @@ final class KafkaWiring {
     }
 
     void routeWrites(WriteRouter installed) {
+        installed.whenChanged(waits::wake);
         writeRouter = installed;
     }
 
@@ -227,10 +231,7 @@ final class KafkaWiring {
                 runtime.meters(),
                 outcomes()
                         .watching(new ReadinessGate(
-                                partitions,
-                                lease::isLate,
-                                new ShortWaits(runtime.scheduler()),
-                                new LeaseGate(partitions, runtime.scheduler(), router))));
+                                partitions, lease::isLate, waits, new LeaseGate(partitions, waits, router))));
     }
 
     /** The quotas of clients, once {@link #start} has returned. */
@@ -305,6 +306,7 @@ final class KafkaWiring {
                 leased,
                 topicConfigs,
                 runtime.scheduler(),
+                waits,
                 org.apache.kafka.common.utils.Time.SYSTEM,
                 kafkaMetrics,
                 yammer);
@@ -360,8 +362,9 @@ final class KafkaWiring {
                 // has ended.
                 id -> id == metadata.lostControllerId()
                         || (id == config.nodeId() && (lease.hasEnded() || (!lease.isExtended() && lease.isLate()))),
-                runtime.scheduler());
-        metadata.addListener(leaders);
+                runtime.scheduler(),
+                waits);
+        metadata.addListener(leaders); // also wakes the requests that a link holds
         return leaders;
     }
 
@@ -421,6 +424,7 @@ final class KafkaWiring {
                 transactions::verifiesPartitions,
                 runtime.clock(),
                 runtime.scheduler(),
+                waits,
                 runtime.meters(),
                 permissions);
         streams.addOverloadListener(produce::overloaded);

@@ -36,7 +36,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
     private final FailoverRule rule;
     private final IntPredicate isLost;
     private final Scheduler scheduler;
-    private final ShortWaits waits;
+    private final RequestWaits waits;
 
     /** The timers of the recently fenced brokers, by ID. Guarded by this object, like the image. */
     private final Map<Integer, Scheduler.Cancellable> recentlyFenced = new HashMap<>();
@@ -100,12 +100,13 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
     }
 
     /** @param isLost whether a node, such as the active controller, has failed but may not be fenced in this image yet */
-    public AdvertisedLeaders(int nodeId, FailoverRule rule, IntPredicate isLost, Scheduler scheduler) {
+    public AdvertisedLeaders(
+            int nodeId, FailoverRule rule, IntPredicate isLost, Scheduler scheduler, RequestWaits waits) {
         this.nodeId = nodeId;
         this.rule = rule;
         this.isLost = isLost;
         this.scheduler = scheduler;
-        this.waits = new ShortWaits(scheduler);
+        this.waits = waits;
         this.view = new View(cacheOf(nodeId, MetadataImage.EMPTY), Map.of());
     }
 
@@ -168,11 +169,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
 
     /** Like {@link #afterFailover}, for requests that no client retries. */
     public void awaitFailover(KafkaRequest request, List<Integer> brokerIds, Runnable respond) {
-        if (brokerIds.isEmpty()) {
-            respond.run();
-        } else {
-            waits.postpone(request, () -> brokerIds.stream().anyMatch(this::isFailing), respond);
-        }
+        waits.postpone(request, () -> brokerIds.stream().anyMatch(this::isFailing), respond);
     }
 
     private static boolean retriesUntilTimeout(KafkaRequest request) {
@@ -188,6 +185,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
         image = changed;
         boolean isSame = delta.clusterDelta() == null && delta.topicsDelta() == null && delta.configsDelta() == null;
         view = new View(cacheOf(nodeId, changed), isSame ? view.failed : failedLeaders());
+        waits.wake();
     }
 
     private void noteFencing(BrokerRegistration broker) {
@@ -206,6 +204,7 @@ public final class AdvertisedLeaders implements MetadataNode.ImageListener {
         Map<Integer, FailedLeader> failed = new HashMap<>(view.failed);
         failed.remove(brokerId);
         view = new View(view.cache, failed);
+        waits.wake();
     }
 
     private Map<Integer, FailedLeader> failedLeaders() {

@@ -118,6 +118,11 @@ public abstract class DelegatingRequest implements KafkaRequest {
     }
 
     @Override
+    public boolean isDisconnected() {
+        return delegate.isDisconnected();
+    }
+
+    @Override
     public void disconnect(String reason) {
         delegate.disconnect(reason);
     }

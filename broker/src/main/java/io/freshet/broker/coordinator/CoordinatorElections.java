@@ -3,7 +3,6 @@ package io.freshet.broker.coordinator;
 
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLogs;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,10 +22,11 @@ public final class CoordinatorElections implements PartitionLogs.LeadershipListe
     private final Change elect;
     private final Change resign;
 
-    /** Guarded by this object. */
-    private final Map<Integer, CoordinatorTerm> current = new HashMap<>();
+    /** Changed under this object's lock. */
+    private final Map<Integer, CoordinatorTerm> current = new ConcurrentHashMap<>();
 
     private final Map<Integer, Queue<CoordinatorTerm>> notLoaded = new ConcurrentHashMap<>();
+    private volatile Runnable loadListener = () -> {};
 
     /** @param topic the internal topic that holds the coordinator's state */
     public CoordinatorElections(String topic, PartitionLogs partitions, Change elect, Change resign) {
@@ -67,6 +67,27 @@ public final class CoordinatorElections implements PartitionLogs.LeadershipListe
     /** Appends that were given offsets will never be durable: what the coordinator holds in memory must not be served. */
     public void onFailed(PartitionLog failed) {
         endIf(failed.id().partition(), log -> log == failed);
+    }
+
+    /** Whether this broker leads the partition, but is still opening it or loading its coordinator. Takes no lock. */
+    public boolean isLoading(int partition) {
+        TopicPartition id = new TopicPartition(topic, partition);
+        if (partitions.isArriving(id)) {
+            return true;
+        }
+        CoordinatorTerm term = current.get(partition);
+        return term == null ? partitions.ownedLog(id).isPresent() : term.isLoading();
+    }
+
+    /** Runs {@code listener}, which must not block, after each load has completed or failed. */
+    public void whenLoaded(Runnable listener) {
+        loadListener = listener;
+    }
+
+    /** The term's load has ended. After a very short one, a request may still precede the outcome, and gets a retriable error. */
+    void onLoaded(CoordinatorTerm term) {
+        term.endLoading();
+        loadListener.run();
     }
 
     /** The term of the load that the coordinator begins now. */

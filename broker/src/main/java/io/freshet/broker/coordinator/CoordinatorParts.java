@@ -2,6 +2,7 @@
 package io.freshet.broker.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
@@ -20,6 +21,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * @param partitions the partitions that this broker leads, subject to its lease
  * @param topicConfigs a topic's effective configuration by topic name
  * @param scheduler repeats what failed
+ * @param waits where requests wait for the coordinator
  * @param time clock of the coordinator's timeouts and timestamps
  * @param metrics receives the coordinator's Kafka metrics; closed by its owner
  * @param registry receives the coordinator's Yammer metrics; closed by its owner
@@ -31,6 +33,7 @@ public record CoordinatorParts(
         PartitionLogs partitions,
         Function<String, LogConfig> topicConfigs,
         Scheduler scheduler,
+        RequestWaits waits,
         Time time,
         Metrics metrics,
         MetricsRegistry registry) {}

@@ -7,6 +7,7 @@ import io.freshet.broker.partition.PartitionLog;
 final class CoordinatorTerm {
     private final PartitionLog log;
     private boolean isOver;
+    private volatile boolean isLoading = true;
 
     CoordinatorTerm(PartitionLog log) {
         this.log = log;
@@ -14,6 +15,14 @@ final class CoordinatorTerm {
 
     PartitionLog log() {
         return log;
+    }
+
+    boolean isLoading() {
+        return isLoading;
+    }
+
+    void endLoading() {
+        isLoading = false;
     }
 
     synchronized boolean isOver() {

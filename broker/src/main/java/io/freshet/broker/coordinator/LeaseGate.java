@@ -3,12 +3,14 @@ package io.freshet.broker.coordinator;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.PartitionLogs;
-import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests still reach the coordinators, so heartbeats keep group members alive however long the quorum is unavailable. Writes are
  * rejected by {@link LogPartitionWriter}. Safe for use by many threads.
  */
-public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHandler next) implements RequestHandler {
+public record LeaseGate(PartitionLogs partitions, RequestWaits waits, RequestHandler next) implements RequestHandler {
     /** Well below the shortest session timeout of a group (6 s), after which clients consider the coordinator dead. */
     static final long MAX_WAIT_MS = 2_000;
 
@@ -93,31 +95,21 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
      * @param topic the coordinator's internal topic; null if the caller has checked its partitions itself
      */
     public static CompletableFuture<Boolean> awaitLease(
-            PartitionLogs partitions, Scheduler scheduler, @Nullable String topic) {
+            PartitionLogs partitions, RequestWaits waits, @Nullable String topic) {
         if (partitions.mayServe()) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> isConfirmed = new CompletableFuture<>();
-        Cancellable timeout = scheduler.schedule(MAX_WAIT_MS, () -> isConfirmed.complete(false));
-        awaitConfirmation(partitions, topic, isConfirmed);
-        return isConfirmed.whenComplete((confirmed, never) -> timeout.cancel());
-    }
-
-    private static void awaitConfirmation(
-            PartitionLogs partitions, @Nullable String topic, CompletableFuture<Boolean> isConfirmed) {
-        Cancellable waiting = partitions.whenServing(() -> {
-            if (partitions.hasLeaseEnded()) {
-                isConfirmed.complete(false);
-            } else if (topic == null || partitions.mayCoordinate(topic)) {
-                isConfirmed.complete(true);
-            } else if (!isConfirmed.isDone()) {
-                awaitConfirmation(partitions, topic, isConfirmed);
-            }
+        AtomicBoolean isConfirmed = new AtomicBoolean();
+        Cancellable confirming = partitions.whenServing(() -> {
+            isConfirmed.set(true);
+            waits.wake();
         });
-        isConfirmed.thenRun(waiting::cancel);
-        if (partitions.hasLeaseEnded()) {
-            isConfirmed.complete(false);
-        }
+        BooleanSupplier mayRespond = () -> isConfirmed.get() && (topic == null || partitions.mayCoordinate(topic));
+        return waits.during(() -> !partitions.hasLeaseEnded() && !mayRespond.getAsBoolean(), MAX_WAIT_MS)
+                .thenApply(ended -> {
+                    confirming.cancel();
+                    return !partitions.hasLeaseEnded() && mayRespond.getAsBoolean();
+                });
     }
 
     private void respondUnderLease(KafkaRequest request, AbstractResponse response) {
@@ -126,7 +118,7 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
             return;
         }
         String topic = coordinatorTopic(request);
-        awaitLease(partitions, scheduler, topic).thenAccept(isConfirmed -> {
+        awaitLease(partitions, waits, topic).thenAccept(isConfirmed -> {
             if (isConfirmed) {
                 request.respond(response);
             } else if (topic == null) {

@@ -165,6 +165,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             if (!closed) {
                 log.noteFailure(error);
                 term.unlessOver(() -> done.completeExceptionally(error));
+                elections.onLoaded(term);
             }
         }
 
@@ -176,6 +177,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             long endMs = time.milliseconds();
             LoadSummary summary = new LoadSummary(startMs, endMs, startedReplayMs - startMs, recordCount, sizeBytes);
             term.unlessOver(() -> done.complete(summary));
+            elections.onLoaded(term);
         }
 
         /** Replays all batches of {@code read}; returns the offset after the last, {@code offset} if there was none. */

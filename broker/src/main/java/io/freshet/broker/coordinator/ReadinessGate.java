@@ -3,7 +3,7 @@ package io.freshet.broker.coordinator;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.DelegatingRequest;
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * @param isLeaseLate whether the lease has expired and will probably be renewed in a moment
  */
 public record ReadinessGate(
-        PartitionLogs partitions, BooleanSupplier isLeaseLate, ShortWaits waits, RequestHandler next)
+        PartitionLogs partitions, BooleanSupplier isLeaseLate, RequestWaits waits, RequestHandler next)
         implements RequestHandler {
     @Override
     public void handle(KafkaRequest request) {
@@ -79,10 +79,6 @@ public record ReadinessGate(
     }
 
     private void handleAfter(KafkaRequest request, BooleanSupplier mustWait) {
-        if (mustWait.getAsBoolean()) {
-            waits.postpone(request, mustWait, () -> next.handle(request));
-        } else {
-            next.handle(request);
-        }
+        waits.postpone(request, mustWait, () -> next.handle(request));
     }
 }

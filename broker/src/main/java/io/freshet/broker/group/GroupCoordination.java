@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -130,6 +129,7 @@ public final class GroupCoordination implements AutoCloseable {
     private void begin() {
         service.startup(this::offsetsTopicPartitions);
         parts.metadata().addListener(this::enqueueMetadata);
+        elections.whenLoaded(parts.waits()::wake);
         elections.follow(offsetsTopicPartitions());
     }
 
@@ -142,13 +142,15 @@ public final class GroupCoordination implements AutoCloseable {
         return commits;
     }
 
+    /**
+     * Postpones a request while its coordinator loads. A load from the object store takes longer than Kafka's from a local disk, and would
+     * use up the retries of clients such as KafkaJS and librdkafka.
+     */
     RequestHandler afterLoad(Function<KafkaRequest, String> groupId, RequestHandler next) {
-        return new LoadRetries(
-                parts.scheduler(),
-                request -> parts.partitions()
-                        .isArriving(new TopicPartition(
-                                Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor(groupId.apply(request)))),
-                next);
+        return request -> {
+            int partition = service.partitionFor(groupId.apply(request));
+            parts.waits().postpone(request, () -> elections.isLoading(partition), () -> next.handle(request));
+        };
     }
 
     DeletedTopicOffsets deletedOffsets() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ public final class Lease {
     private static final long LATE_NS = Duration.ofSeconds(3).toNanos();
 
     private final Clock clock;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     /** Guarded by this object. */
     private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -100,7 +102,7 @@ public final class Lease {
         return clock.nanoTime() - untilNs > grace.toNanos();
     }
 
-    /** Runs {@code task}, which must not block, as soon as the lease is held, a later fence check succeeds, or the lease ends. */
+    /** Runs {@code task}, which must not block, as soon as the lease is held or a later fence check succeeds. */
     public Cancellable whenConfirmed(Runnable task) {
         Waiter waiter;
         synchronized (this) {
@@ -112,7 +114,7 @@ public final class Lease {
     }
 
     /** Runs the waiting tasks if the lease is held. The caller holds no lock. */
-    void runWaiters() {
+    private void runWaiters() {
         List<Waiter> due;
         synchronized (this) {
             if (waiters.isEmpty() || !isHeld()) {
@@ -124,14 +126,15 @@ public final class Lease {
         run(due);
     }
 
-    /** Lets the waiting tasks see that the lease has ended. The caller holds no lock. */
-    void wakeWaiters() {
-        List<Waiter> due;
-        synchronized (this) {
-            due = List.copyOf(waiters);
-            waiters.clear();
-        }
-        run(due);
+    /** Runs {@code listener}, which must not block, after each renewal and successful fence check, and when the lease ends. */
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Called after a heartbeat, and after {@link #end}. The caller holds no lock. */
+    void changed() {
+        runWaiters();
+        listeners.forEach(Runnable::run);
     }
 
     private static void run(List<Waiter> due) {
@@ -184,6 +187,7 @@ public final class Lease {
             due.forEach(waiters::remove);
         }
         run(due);
+        listeners.forEach(Runnable::run);
     }
 
     /** The lease and its extension are over for good. */

@@ -177,7 +177,7 @@ public final class Membership implements AutoCloseable {
                 noteHeld();
             }
         }
-        lease.runWaiters();
+        lease.changed();
         if (!response.isFenced() && heartbeat.isReady()) {
             unfenced.complete(null);
         }
@@ -214,7 +214,7 @@ public final class Membership implements AutoCloseable {
             lease.end();
         }
         stopBeating();
-        lease.wakeWaiters();
+        lease.changed();
         over.complete(why);
         unfenced.completeExceptionally(why.reason);
         sessionTimeoutMs.completeExceptionally(why.reason);
@@ -263,7 +263,7 @@ public final class Membership implements AutoCloseable {
             lease.end();
         }
         stopBeating();
-        lease.wakeWaiters();
+        lease.changed();
         FreshetException closed = new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down");
         unfenced.completeExceptionally(closed);
         sessionTimeoutMs.completeExceptionally(closed);

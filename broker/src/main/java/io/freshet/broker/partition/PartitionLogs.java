@@ -51,8 +51,8 @@ public interface PartitionLogs {
     }
 
     /**
-     * Runs {@code task}, which must not block, as soon as the lease is held, a fence check that began after this call succeeds, or
-     * the lease ends. The task must check again what it may serve.
+     * Runs {@code task}, which must not block, as soon as the lease is held, or a fence check that began after this call succeeds.
+     * The task must check again what it may serve.
      */
     default Cancellable whenServing(Runnable task) {
         task.run();

@@ -3,7 +3,7 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.AppendParams;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
@@ -50,7 +50,7 @@ final class AppendStage {
     private final AppendTargets partitions;
     private final Permissions permissions;
     private final Clock clock;
-    private final ShortWaits waits;
+    private final RequestWaits waits;
     private final ForwardedAppends forwarded;
     private final WaitingProducers waiting;
     private final Counter bytesIn;
@@ -58,7 +58,7 @@ final class AppendStage {
     private final RejectedBatchOrder rejectedBatches = new RejectedBatchOrder();
 
     AppendStage(
-            AppendTargets partitions, Permissions permissions, Clock clock, ShortWaits waits, MeterRegistry meters) {
+            AppendTargets partitions, Permissions permissions, Clock clock, RequestWaits waits, MeterRegistry meters) {
         this.partitions = partitions;
         this.permissions = permissions;
         this.clock = clock;
@@ -182,8 +182,8 @@ final class AppendStage {
         }
     }
 
-    void recordTimeout(VerifiedRequest call) {
-        for (ProducePart part : ProducePart.of(call.body().data())) {
+    void recordTimeout(ProduceRequest request) {
+        for (ProducePart part : ProducePart.of(request.data())) {
             recordFailure(ProducerBatch.of(part), Errors.REQUEST_TIMED_OUT);
         }
     }

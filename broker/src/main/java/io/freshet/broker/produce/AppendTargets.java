@@ -33,8 +33,8 @@ public record AppendTargets(
         this(led, isArriving, () -> false, () -> null);
     }
 
-    /** Whether appends may have to wait for something whose end is not reported. */
-    boolean needsPolling() {
+    /** Whether the lease or the router may hold some append. Cheap. */
+    boolean mayHoldAny() {
         return isLeaseLate.getAsBoolean() || isRouterHolding();
     }
 

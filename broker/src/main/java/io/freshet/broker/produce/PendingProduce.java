@@ -2,7 +2,7 @@
 package io.freshet.broker.produce;
 
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLog.Appended;
@@ -58,7 +58,7 @@ final class PendingProduce {
 
     private final KafkaRequest request;
     private final AppendTargets partitions;
-    private final ShortWaits waits;
+    private final RequestWaits waits;
     private final ProduceResponseData response = new ProduceResponseData();
     private final List<Slot> slots;
     private final WaitingProducers.Request waiting;
@@ -76,7 +76,7 @@ final class PendingProduce {
             KafkaRequest request,
             ProduceRequestData data,
             AppendTargets partitions,
-            ShortWaits waits,
+            RequestWaits waits,
             WaitingProducers.Request waiting) {
         this.request = request;
         this.partitions = partitions;
@@ -235,7 +235,8 @@ final class PendingProduce {
                     failed(FreshetException.unwrap(error));
                 } else if (partitions.awaitsLease(log)) {
                     // After an error, a producer without idempotence would write the records twice.
-                    waits.during(() -> partitions.awaitsLease(log)).thenRun(() -> acknowledge(log, appended));
+                    waits.during(() -> partitions.awaitsLease(log), RequestWaits.MAX_WAIT_MS)
+                            .thenRun(() -> acknowledge(log, appended));
                 } else {
                     acknowledge(log, appended);
                 }

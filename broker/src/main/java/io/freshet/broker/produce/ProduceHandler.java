@@ -3,7 +3,7 @@ package io.freshet.broker.produce;
 
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.Permissions;
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
@@ -26,17 +27,19 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Each installed {@link FeatureStage}. Relayed batches <b>wait</b> there, and continue with stage 2 at their leader.
  *   <li>{@link WriteRouter#adapt} may replace producer IDs.
- *   <li>{@link VerifiedOrder}: a transactional request <b>waits</b> for its coordinator.
- *   <li>{@link HoldStage}: the request <b>waits</b> while a WAL is full, a partition moves, or {@link WriteRouter#isHeld}.
+ *   <li>{@link TransactionChecks} asks the coordinator of a transactional request.
+ *   <li>{@link HoldStage}: the request <b>waits</b> for that, and while a WAL is full, a partition moves, or {@link WriteRouter#isHeld}.
  *   <li>{@link AppendStage} rejects each batch, appends it, or passes it to {@link WriteRouter#forward}, where it <b>waits</b> for the
  *       partition's earlier forwarded batches. {@link RejectedBatchOrder} keeps it from overtaking a batch that will be retried.
  *   <li>{@link PendingProduce}: the response <b>waits</b> until each batch is durable or has failed.
  * </ol>
  *
- * <p>Thread-safe. No stage blocks: a request starts on its event loop, and continues on another thread after a wait.
+ * <p>Thread-safe. No stage blocks: a request starts on its event loop, and may continue on another thread after a wait.
  */
 public final class ProduceHandler implements RequestHandler {
     private static final long EXPIRY_PERIOD_MS = 500;
+    private static final CompletableFuture<VerificationResult> NOT_NEEDED =
+            CompletableFuture.completedFuture(VerificationResult.NOT_NEEDED);
 
     /** The stages that features supply. Requests pass them in this order, whatever the order of installation. */
     public enum FeatureStage {
@@ -51,9 +54,8 @@ public final class ProduceHandler implements RequestHandler {
     }
 
     private final AppendTargets partitions;
-    private final Clock clock;
     private final Permissions permissions;
-    private final VerifiedOrder<KafkaRequest> verification;
+    private final TransactionChecks checks;
     private final HoldStage hold;
     private final AppendStage append;
     private volatile NavigableMap<FeatureStage, RequestHandler> featureStages = new TreeMap<>();
@@ -68,17 +70,15 @@ public final class ProduceHandler implements RequestHandler {
             BooleanSupplier verifiesAdded,
             Clock clock,
             Scheduler scheduler,
+            RequestWaits waits,
             MeterRegistry meters,
             Permissions permissions) {
         this.partitions = partitions;
-        this.clock = clock;
         this.permissions = permissions;
-        this.append = new AppendStage(partitions, permissions, clock, new ShortWaits(scheduler), meters);
-        this.hold = new HoldStage(partitions, scheduler, append);
-        TransactionChecks checks =
-                new TransactionChecks(partitions, new SharedVerifications(verifier), verifiesAdded, permissions);
-        this.verification = new VerifiedOrder<>(KafkaRequest::connectionId, checks::begin, hold::handle);
-        scheduler.scheduleRepeatedly(EXPIRY_PERIOD_MS, this::expire);
+        this.append = new AppendStage(partitions, permissions, clock, waits, meters);
+        this.hold = new HoldStage(partitions, waits, clock, append);
+        this.checks = new TransactionChecks(partitions, new SharedVerifications(verifier), verifiesAdded, permissions);
+        scheduler.scheduleRepeatedly(EXPIRY_PERIOD_MS, () -> append.expire(clock.nanoTime()));
     }
 
     /** @param factory called once, with the handler that runs the later stages */
@@ -108,7 +108,7 @@ public final class ProduceHandler implements RequestHandler {
         ProduceRequest body = (ProduceRequest) request.body();
         partitions.adapt(body);
         if (body.transactionalId() == null) {
-            hold.handle(request, VerificationResult.NOT_NEEDED);
+            hold.handle(request, NOT_NEEDED);
             return;
         }
         try {
@@ -117,7 +117,7 @@ public final class ProduceHandler implements RequestHandler {
             AsyncResponses.fail(request, e);
             return;
         }
-        verification.handle(request);
+        hold.handle(request, checks.begin(request).orElse(NOT_NEEDED));
     }
 
     /** Reports whether some WAL or partition waits for uploads, after each change. It does not block. */
@@ -128,11 +128,5 @@ public final class ProduceHandler implements RequestHandler {
     /** Reports whether some partition is moving to or from this broker, before and after each change. It does not block. */
     public void moving(boolean isMoving) {
         hold.moving(isMoving);
-    }
-
-    private void expire() {
-        long nowNanos = clock.nanoTime();
-        hold.expire(nowNanos);
-        append.expire(nowNanos);
     }
 }

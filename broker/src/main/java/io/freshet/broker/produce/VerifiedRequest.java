@@ -12,6 +12,11 @@ record VerifiedRequest(KafkaRequest request, VerificationResult verified) {
     }
 
     long deadlineNanos() {
-        return request.receivedNanos() + RequestTimeouts.atLeast(body().timeout()) * 1_000_000L;
+        return deadlineNanos(request);
+    }
+
+    static long deadlineNanos(KafkaRequest request) {
+        int timeoutMs = ((ProduceRequest) request.body()).timeout();
+        return request.receivedNanos() + RequestTimeouts.atLeast(timeoutMs) * 1_000_000L;
     }
 }

@@ -15,8 +15,11 @@ public interface WriteRouter {
     /** May change the producer ID of the first batch in place, before anything else reads it. The batch is not validated yet. */
     void adapt(String topic, MemoryRecords records, RecordBatch first);
 
-    /** Whether requests for the topic must wait. They keep their order, and are checked again every few milliseconds. */
+    /** Whether requests for the topic must wait. They keep their order, and are checked again after each change of the metadata. */
     boolean isHeld(String topic);
+
+    /** Called once. The router runs {@code listener} whenever {@link #isHeld} may have changed for another reason. */
+    void whenChanged(Runnable listener);
 
     /** Called for each request that starts to wait while {@link #isHolding} is true. */
     void onHeld();

@@ -58,7 +58,7 @@ class AdvertisedLeadersTest {
 
         move("t", 1);
         move(OFFSETS, 1);
-        broker.scheduler.advance(ShortWaits.POLL_MS);
+        broker.scheduler.advance(0);
 
         assertLeader(metadata, 1, 1);
         assertThat(describedLeaders(described)).containsOnly(1);
@@ -78,7 +78,7 @@ class AdvertisedLeadersTest {
         broker.scheduler.advance(1_000);
         move("t", 1);
         move(OFFSETS, 1);
-        broker.scheduler.advance(ShortWaits.POLL_MS);
+        broker.scheduler.advance(0);
         assertLeader(metadata, 1, 1);
         assertThat(coordinatorId(coordinator)).isEqualTo(1);
     }
@@ -87,7 +87,7 @@ class AdvertisedLeadersTest {
     void aSlowFailoverListsTheOldLeaderAndAStuckOneIsOffline() {
         FakeRequest metadata = metadata("t");
         FakeRequest coordinator = findCoordinator();
-        broker.scheduler.advance(ShortWaits.MAX_WAIT_MS);
+        broker.scheduler.advance(RequestWaits.MAX_WAIT_MS);
         assertLeader(metadata, 2, 1, 2);
         assertThat(coordinatorId(coordinator)).isEqualTo(2);
 
@@ -103,7 +103,7 @@ class AdvertisedLeadersTest {
         FakeRequest metadata = metadata("t");
         broker.scheduler.advance(1_000);
         register(6, false);
-        broker.scheduler.advance(ShortWaits.POLL_MS);
+        broker.scheduler.advance(0);
         assertLeader(metadata, 2, 1, 2);
     }
 
@@ -163,7 +163,7 @@ class AdvertisedLeadersTest {
     void describedPartitionsAgreeWithMetadata() {
         assertThat(describedLeaders(describe(ControlFixture.BLOCK_TOPIC))).containsOnly(-1);
         FakeRequest slow = describe("t");
-        broker.scheduler.advance(ShortWaits.MAX_WAIT_MS);
+        broker.scheduler.advance(RequestWaits.MAX_WAIT_MS);
         assertThat(describedLeaders(slow)).containsOnly(2);
         broker.scheduler.advance(AdvertisedLeaders.MAX_FAILOVER_MS);
         assertThat(describedLeaders(describe("t"))).containsOnly(-1);
@@ -197,7 +197,7 @@ class AdvertisedLeadersTest {
     private void assertInSync(Integer... expected) {
         FakeRequest metadata = metadata("t");
         FakeRequest described = describe("t");
-        broker.scheduler.advance(ShortWaits.MAX_WAIT_MS);
+        broker.scheduler.advance(RequestWaits.MAX_WAIT_MS);
         var listed = metadata.response(MetadataResponse.class)
                 .data()
                 .topics()

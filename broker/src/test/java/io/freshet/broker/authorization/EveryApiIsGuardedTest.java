@@ -4,6 +4,7 @@ package io.freshet.broker.authorization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.authorization.GuardedRequests.Need;
 import io.freshet.broker.authorization.GuardedRequests.Row;
 import io.freshet.broker.fake.ControlFixture;
@@ -115,6 +116,7 @@ class EveryApiIsGuardedTest {
                         () -> true,
                         Clock.system(),
                         scheduler,
+                        new RequestWaits(scheduler),
                         new SimpleMeterRegistry(),
                         PERMISSIONS));
         router.register(

@@ -4,6 +4,7 @@ package io.freshet.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class LeaseGateTest {
     private final ControlFixture broker = new ControlFixture();
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final LeaseGate gate = new LeaseGate(broker.partitions, scheduler, broker.router);
+    private final RequestWaits waits = new RequestWaits(scheduler);
+    private final LeaseGate gate = new LeaseGate(broker.partitions, waits, broker.router);
 
     @AfterEach
     void close() {
@@ -59,10 +61,11 @@ class LeaseGateTest {
         Runnable renew = broker.partitions.expireLease();
 
         FakeRequest request = send(offsetFetch());
-        await().until(() -> scheduler.taskCount() == 1);
+        await().until(() -> scheduler.taskCount() == 2);
         scheduler.advance(LeaseGate.MAX_WAIT_MS - 1);
         assertThat(request.hasResponse()).isFalse();
         renew.run();
+        scheduler.advance(0);
 
         assertThat(errorsOf(request)).containsExactly(Errors.NONE);
         await().until(() -> scheduler.taskCount() == 0);
@@ -75,7 +78,7 @@ class LeaseGateTest {
 
         FakeRequest offsets = send(offsetFetch());
         FakeRequest transactions = send(new ListTransactionsRequest.Builder(new ListTransactionsRequestData()).build());
-        await().until(() -> scheduler.taskCount() == 2);
+        await().until(() -> scheduler.taskCount() == 3);
         scheduler.advance(LeaseGate.MAX_WAIT_MS);
 
         assertThat(errorsOf(offsets)).containsExactly(Errors.COORDINATOR_NOT_AVAILABLE);

@@ -103,6 +103,22 @@ class LogCoordinatorLoaderTest {
     }
 
     @Test
+    void theEndOfALoadIsReportedAfterTheCoordinatorHasItsResult() {
+        assertThat(elections.isLoading(PARTITION.partition()))
+                .as("led elsewhere")
+                .isFalse();
+        MemoryLog log = openWithTwoRecords();
+        log.failReads(GONE);
+        load().thenRun(() -> changes.add("result"));
+        elections.whenLoaded(() -> changes.add("loading: " + elections.isLoading(PARTITION.partition())));
+        scheduler.advance(1_000);
+        assertThat(elections.isLoading(PARTITION.partition())).isTrue();
+        log.failReads(null);
+        scheduler.advance(5_000);
+        assertThat(changes).containsExactly("elect", "result", "loading: false");
+    }
+
+    @Test
     void aStoreThatIsGoneForAWhileDelaysTheGroupsOnly() {
         MemoryLog log = openWithTwoRecords();
         log.failReads(GONE);

@@ -3,7 +3,7 @@ package io.freshet.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.api.ShortWaits;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.partition.PartitionLog;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadinessGateTest {
     private final ManualScheduler scheduler = new ManualScheduler();
+    private final RequestWaits waits = new RequestWaits(scheduler);
     private final List<KafkaRequest> handled = new ArrayList<>();
     private boolean isReady;
     private final PartitionLogs partitions = new PartitionLogs() {
@@ -60,8 +61,7 @@ class ReadinessGateTest {
         @Override
         public void addLeadershipListener(LeadershipListener listener) {}
     };
-    private final ReadinessGate gate =
-            new ReadinessGate(partitions, () -> !isReady, new ShortWaits(scheduler), handled::add);
+    private final ReadinessGate gate = new ReadinessGate(partitions, () -> !isReady, waits, handled::add);
 
     @Test
     void onlyRequestsThatCanSoonBeServedWait() {
@@ -74,7 +74,8 @@ class ReadinessGateTest {
         assertThat(handled).containsExactly(elsewhere);
 
         isReady = true;
-        scheduler.advance(ShortWaits.POLL_MS);
+        waits.wake();
+        scheduler.advance(0);
         assertThat(handled).containsExactly(elsewhere, arriving, commit);
         assertThat(scheduler.taskCount()).isZero();
     }

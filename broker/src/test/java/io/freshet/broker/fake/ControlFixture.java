@@ -11,6 +11,7 @@ import io.freshet.broker.api.AdvertisedLeaders;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AuthorizationChecks;
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.authentication.DelegationTokens;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.coordinator.BrokerRequests;
@@ -88,6 +89,7 @@ public final class ControlFixture implements AutoCloseable {
     public final TransactionCoordination transactions;
     public final ShareCoordination shares;
     public final ManualScheduler scheduler = new ManualScheduler();
+    public final RequestWaits waits = new RequestWaits(scheduler);
     public volatile int lostControllerId = -1;
     /** Receives the requests to other brokers. */
     public volatile BrokerRequests peers =
@@ -169,7 +171,8 @@ public final class ControlFixture implements AutoCloseable {
                 NODE_ID,
                 (image, brokerId) -> topic -> !topic.name().equals(BLOCK_TOPIC),
                 id -> id == lostControllerId,
-                scheduler);
+                scheduler,
+                waits);
         this.cluster.addListener(leaders);
         ControlApis.register(
                 router,
@@ -191,7 +194,16 @@ public final class ControlFixture implements AutoCloseable {
 
     private CoordinatorParts parts(Scheduler timers) {
         return new CoordinatorParts(
-                NODE_ID, configs.values(), cluster, partitions, topicConfigs, timers, Time.SYSTEM, metrics, registry);
+                NODE_ID,
+                configs.values(),
+                cluster,
+                partitions,
+                topicConfigs,
+                timers,
+                new RequestWaits(timers),
+                Time.SYSTEM,
+                metrics,
+                registry);
     }
 
     /** Sends {@code request} and returns its response, which must arrive within a few seconds. */

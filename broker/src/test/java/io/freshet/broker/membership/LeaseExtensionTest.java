@@ -3,6 +3,7 @@ package io.freshet.broker.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.coordinator.LeaseGate;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.MemoryPartitionLogs;
@@ -21,6 +22,7 @@ class LeaseExtensionTest {
     private static final long LEASE_MS = 2_000;
 
     private final ManualScheduler scheduler = new ManualScheduler();
+    private final RequestWaits waits = new RequestWaits(scheduler);
     private final List<CompletableFuture<Boolean>> checks = new ArrayList<>();
     private long nowMs;
     private final Clock clock = new Clock() {
@@ -40,6 +42,7 @@ class LeaseExtensionTest {
     private @Nullable Boolean result = true;
 
     private void start(long maxMs) {
+        lease.addListener(waits::wake);
         renew();
         LeaseExtension.start(lease, (atNs, atWallMs) -> check(), maxMs, clock, scheduler);
     }
@@ -140,13 +143,14 @@ class LeaseExtensionTest {
             LeasedPartitions leased = new LeasedPartitions(open, lease);
             start(0);
             pass(LEASE_MS);
-            CompletableFuture<Boolean> waiting = LeaseGate.awaitLease(leased, scheduler, null);
+            CompletableFuture<Boolean> waiting = LeaseGate.awaitLease(leased, waits, null);
             assertThat(waiting).isNotDone();
 
             lease.end();
-            lease.wakeWaiters();
+            lease.changed();
+            scheduler.advance(0);
             assertThat(waiting).isCompletedWithValue(false);
-            assertThat(LeaseGate.awaitLease(leased, scheduler, null)).isCompletedWithValue(false);
+            assertThat(LeaseGate.awaitLease(leased, waits, null)).isCompletedWithValue(false);
         }
     }
 
@@ -160,9 +164,9 @@ class LeaseExtensionTest {
             assertThat(leased.log(offsets.topicPartition())).isPresent();
 
             pass(5_000);
-            CompletableFuture<Boolean> groups = LeaseGate.awaitLease(leased, scheduler, offsets.topic());
+            CompletableFuture<Boolean> groups = LeaseGate.awaitLease(leased, waits, offsets.topic());
             CompletableFuture<Boolean> transactions =
-                    LeaseGate.awaitLease(leased, scheduler, Topic.TRANSACTION_STATE_TOPIC_NAME);
+                    LeaseGate.awaitLease(leased, waits, Topic.TRANSACTION_STATE_TOPIC_NAME);
             assertThat(leased.log(offsets.topicPartition())).isEmpty();
             assertThat(transactions).isNotDone();
 

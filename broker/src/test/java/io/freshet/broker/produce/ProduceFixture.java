@@ -4,6 +4,7 @@ package io.freshet.broker.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedStream;
@@ -46,6 +47,7 @@ abstract class ProduceFixture {
     final ScriptedStream stream = new ScriptedStream(3);
     Partition partition = fixture.open(stream);
     final ManualScheduler scheduler = new ManualScheduler();
+    final RequestWaits waits = new RequestWaits(scheduler);
     private final List<FakeRequest> requested = new ArrayList<>();
     UnaryOperator<KafkaRequest> path = UnaryOperator.identity();
     long nowNanos;
@@ -88,6 +90,7 @@ abstract class ProduceFixture {
                 }
             },
             scheduler,
+            waits,
             new SimpleMeterRegistry(),
             Permissions.ALL);
 

@@ -64,7 +64,8 @@ class ProduceHandlerTest extends ProduceFixture {
         mayServe = true;
         isLeaseLate = false;
         FakeRequest after = send(-1, 9, part(0, PartitionFixture.plain(2)));
-        scheduler.advance(100);
+        waits.wake();
+        scheduler.advance(0);
         stream.durable(2);
         assertThat(List.of(before, during, after))
                 .map(request -> responses(request).get(0).baseOffset())
@@ -80,7 +81,7 @@ class ProduceHandlerTest extends ProduceFixture {
         FakeRequest during = send(-1, 9, part(0, PartitionFixture.plain(2)));
 
         isLeaseLate = false;
-        scheduler.advance(100);
+        scheduler.advance(250);
         assertThat(codes(before)).containsExactly(Errors.REQUEST_TIMED_OUT);
         assertThat(codes(during)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
@@ -257,6 +258,7 @@ class ProduceHandlerTest extends ProduceFixture {
                 () -> true,
                 fixture.clock,
                 scheduler,
+                waits,
                 new SimpleMeterRegistry(),
                 Permissions.ALL);
         coming.moving(true);

@@ -47,7 +47,7 @@ class ProduceOrderTest extends ProduceFixture {
         handler.overloaded(true);
         FakeRequest held = send(-1, 9, part(0, ofProducer(0)));
         nowNanos += 60_000_000_000L;
-        scheduler.advance(500);
+        scheduler.advance(60_000);
         assertThat(codes(held)).containsExactly(Errors.REQUEST_TIMED_OUT);
         stream.overloaded = false;
         handler.overloaded(false);

@@ -185,6 +185,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(closed -> action.run());
     }
 
+    /** Any thread. */
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
     /** Continues after memory was granted. Any thread. */
     void memoryGranted() {
         execute(this::readRequests);

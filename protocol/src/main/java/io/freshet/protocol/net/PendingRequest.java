@@ -280,6 +280,11 @@ final class PendingRequest implements KafkaRequest {
     }
 
     @Override
+    public boolean isDisconnected() {
+        return !connection.isOpen();
+    }
+
+    @Override
     public void disconnect(String reason) {
         if (!responded.compareAndSet(false, true)) {
             throw respondedTwice();

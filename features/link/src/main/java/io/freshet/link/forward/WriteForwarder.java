@@ -42,6 +42,7 @@ final class WriteForwarder implements WriteRouter {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean isFailing;
     private volatile Holding holding;
+    private volatile Runnable changeListener = () -> {};
 
     /** Guarded by this. */
     private final Map<TopicPartition, PartitionWrites> partitions = new HashMap<>();
@@ -88,6 +89,11 @@ final class WriteForwarder implements WriteRouter {
     public boolean isHeld(String name) {
         LinkedTopic topic = store.current().topic(name);
         return topic != null && (holdsWrites(topic) || (topic.phase() == Phase.COPYING && isFull() && !isFailing));
+    }
+
+    @Override
+    public void whenChanged(Runnable listener) {
+        changeListener = listener;
     }
 
     @Override
@@ -156,6 +162,7 @@ final class WriteForwarder implements WriteRouter {
         write.result().whenComplete((written, error) -> {
             bytes.addAndGet(-size);
             isFailing = error != null;
+            changeListener.run();
         });
         if (isFirst) {
             writes.send(write);

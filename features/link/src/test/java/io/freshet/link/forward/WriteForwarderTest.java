@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedStream;
@@ -58,6 +59,7 @@ class WriteForwarderTest {
     private final Partition ordinary =
             Partition.open(new TopicIdPartition(new Uuid(2, 2), 0, "u"), ordinaryStream, fixture.context);
     private final ManualScheduler scheduler = new ManualScheduler();
+    private final RequestWaits waits = new RequestWaits(scheduler);
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
     private CatalogEntries entries = CatalogEntries.NONE;
     private boolean hasLease = true;
@@ -82,6 +84,7 @@ class WriteForwarderTest {
     private Partition log = Partition.open(PartitionFixture.ID, stream, context);
     private final LinkStore store = new LinkStore(() -> entries, changes -> {
         changes.forEach(change -> entries = entries.with(change.name(), change.next()));
+        waits.wake();
         return CompletableFuture.completedFuture(true);
     });
     private final WriteForwarder forwarding = new WriteForwarder(
@@ -107,6 +110,7 @@ class WriteForwarderTest {
             () -> true,
             clock,
             scheduler,
+            waits,
             new SimpleMeterRegistry(),
             Permissions.ALL);
 
@@ -114,6 +118,7 @@ class WriteForwarderTest {
 
     @BeforeEach
     void link() {
+        forwarding.whenChanged(waits::wake);
         store.change(store.current())
                 .put(new Link("old", "source:9092", "", "", Link.Selection.NONE, 0, LOCAL_IDS_END))
                 .put(LinkedTopic.copying("t", "old", "", 0))

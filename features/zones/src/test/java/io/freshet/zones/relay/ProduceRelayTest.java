@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ScriptedStream;
 import io.freshet.broker.partition.LedPartitions;
@@ -422,6 +423,7 @@ class ProduceRelayTest implements ProduceSplit.Topics, Permissions {
                 () -> true,
                 world,
                 world,
+                new RequestWaits(world),
                 new SimpleMeterRegistry(),
                 this);
     }

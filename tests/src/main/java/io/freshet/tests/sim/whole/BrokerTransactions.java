@@ -2,6 +2,7 @@
 package io.freshet.tests.sim.whole;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
 import io.freshet.broker.membership.LeasedPartitions;
@@ -91,11 +92,15 @@ final class BrokerTransactions implements AutoCloseable {
     /** What the coordinator sees. */
     private final PartitionLogs coordinated;
 
+    private final RequestWaits waits;
+
     BrokerTransactions(WholeCluster cluster, Member member, Partitions partitions, LogConfig topicConfig) {
         this.cluster = cluster;
         this.member = member;
         this.leased = new LeasedPartitions(partitions, member.membership().lease());
         this.coordinated = cluster.storage().sabotage.leasesCoordinators() ? leased : partitions;
+        this.waits = new RequestWaits(member.run().process());
+        member.membership().lease().addListener(waits::wake);
         QuorumNode quorum = member.run().quorum();
         CoordinatorParts parts = new CoordinatorParts(
                 member.id(),
@@ -104,6 +109,7 @@ final class BrokerTransactions implements AutoCloseable {
                 coordinated,
                 topic -> topicConfig,
                 member.run().process(),
+                waits,
                 new KafkaTime(member.run().process()),
                 new Metrics(),
                 new MetricsRegistry());
@@ -147,7 +153,7 @@ final class BrokerTransactions implements AutoCloseable {
     <T> CompletableFuture<T> coordinate(Function<TransactionCoordination, CompletableFuture<T>> request) {
         return request.apply(coordination).thenCompose(result -> {
             long readAtNanos = cluster.storage().time.nowNanos();
-            return LeaseGate.awaitLease(coordinated, member.run().process(), Topic.TRANSACTION_STATE_TOPIC_NAME)
+            return LeaseGate.awaitLease(coordinated, waits, Topic.TRANSACTION_STATE_TOPIC_NAME)
                     .thenApply(isLeased -> {
                         if (!isLeased) {
                             throw Errors.COORDINATOR_NOT_AVAILABLE.exception();

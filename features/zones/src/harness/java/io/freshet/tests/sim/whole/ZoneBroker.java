@@ -2,6 +2,7 @@
 package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.api.Permissions;
+import io.freshet.broker.api.RequestWaits;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.partition.TransactionVerifier;
@@ -105,6 +106,7 @@ final class ZoneBroker implements FeatureLoad.BrokerPart {
                 () -> true,
                 process,
                 process,
+                new RequestWaits(process),
                 storage.meters(),
                 Permissions.ALL);
         storage.streams().addOverloadListener(handler::overloaded);
