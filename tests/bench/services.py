@@ -49,6 +49,8 @@ for i in range(records):
     producer = producers[i % PRODUCERS]
     producer.produce(topic, struct.pack("d", time.monotonic()) + padding, str(i))
     producer.poll(0)
+for producer in producers:
+    producer.flush(TIMEOUT_S)
 for group in groups:
     group.join(TIMEOUT_S)
 if len(latencies) < GROUPS * records:
