@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures the table of docs/reference/performance.md: Apache Kafka 4.4.0 and each of Freshet's WALs, with default server settings. It needs 20 GiB of memory.
 # Environment variables (defaults in parentheses):
-#   SERVERS       columns to measure (kafka,block,replicated,express,s3)
-#   PARTS         broker: throughput, CPU and latency of one broker; cluster: the same with three replicas, failover and partition moves (broker,cluster)
+#   SERVERS       columns to measure among kafka, block, replicated, express and s3 (kafka,replicated,s3)
+#   PARTS         broker: throughput, CPU and latency of one broker; cluster: the same with three replicas, failover and partition moves (cluster)
 #   LOADS         loads of the broker part (latency,fresh,default16,large,default1,replay,deletion)
 #   ROUNDS        measured runs of each load on each server (3)
 #   SECONDS_EACH  nominal duration of one producer run, which sets its number of records (6)
@@ -25,9 +25,10 @@ work=$(realpath -m "$work")
 cd "$root"
 [ -x tests/target/python/bin/python ] || tests/clients/install-python.sh
 unset KAFKA_HEAP_OPTS KAFKA_OPTS KAFKA_JVM_PERFORMANCE_OPTS # the figures are for the defaults
+"$FRESHET_DIST/bin/freshet" train >/dev/null # a server would otherwise do that in the background
 # The simulated stores keep their objects in this JVM's direct memory. A small young generation keeps its pauses short.
 exec "$JAVA" -Xmx512m -Xmn32m -XX:MaxDirectMemorySize=11g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
   -cp "$root/tests/target/classes:$(cat "$root/tests/target/headline.cp")" -Dlog4j2.configurationFile="$root/tests/check-log4j2.properties" \
   io.freshet.tests.bench.HeadlineBench "$FRESHET_DIST" "$root/tests/bench/kafka/target/lib" "$work" \
-  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-3}" "${SERVERS:-kafka,block,replicated,express,s3}" "${PARTS:-broker,cluster}" \
+  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-3}" "${SERVERS:-kafka,replicated,s3}" "${PARTS:-cluster}" \
   "${LOADS:-latency,fresh,default16,large,default1,replay,deletion}"

@@ -10,14 +10,22 @@ import java.nio.file.Path;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Measures Apache Kafka and each of Freshet's WALs, and prints a column for each. Started by {@code tests/bench/headline.sh}. */
 public final class HeadlineBench {
+    /** About what the default loads write to the replicated WAL. */
+    private static final long RESERVED_BYTES = 3L << 30;
+
+    /** These clusters run at the same time, and take turns with all loads. */
+    private static final List<Column> COMPARED = List.of(Column.KAFKA, Column.REPLICATED);
+
     private final Options options;
     private final HeadlineTable table = new HeadlineTable();
 
@@ -87,8 +95,12 @@ public final class HeadlineBench {
                 measureBrokers();
             }
             if (options.parts.contains(Part.CLUSTER)) {
+                measureClusters(
+                        COMPARED.stream().filter(options.columns::contains).toList());
                 for (Column column : options.columns) {
-                    measureCluster(column);
+                    if (!COMPARED.contains(column)) {
+                        measureClusters(List.of(column));
+                    }
                 }
             }
         } finally {
@@ -118,24 +130,38 @@ public final class HeadlineBench {
         Commands.delete(directory);
     }
 
-    private void measureCluster(Column column) throws Exception {
+    private void measureClusters(List<Column> columns) throws Exception {
         System.gc(); // Frees the objects of earlier stores.
-        Path directory = Files.createDirectories(options.work.resolve("cluster-" + name(column)));
-        System.out.printf("%tT %s, cluster%n", LocalTime.now(), column);
-        // A block WAL on a local disk has no failover to measure.
-        ClusterBench cluster = new ClusterBench(
-                EnumSet.of(Column.KAFKA, Column.REPLICATED, Column.S3).contains(column)
-                        ? Optional.of(new ReplicatedLoads(options.home, column, options.size, table))
-                        : Optional.empty(),
-                options.moveGib,
-                column == Column.BLOCK ? 0 : options.kills,
-                (figure, value) -> table.add(column, figure, 1, value));
-        if (column == Column.KAFKA) {
-            cluster.measureKafka(options.kafkaLibraries, directory);
-        } else {
-            try (HeadlineStores stores = HeadlineStores.start()) {
-                cluster.measureFreshet(options.home, directory, stores.settings(column), Store.CREDENTIALS);
+        Path directory = Files.createDirectories(options.work.resolve("clusters"));
+        Map<Column, ClusterBench> clusters = new EnumMap<>(Column.class);
+        try (HeadlineStores stores = HeadlineStores.start(columns.contains(Column.REPLICATED) ? RESERVED_BYTES : 0)) {
+            for (Column column : columns) {
+                System.out.printf("%tT Starting the cluster of %s%n", LocalTime.now(), column);
+                Path own = Files.createDirectories(directory.resolve(name(column)));
+                clusters.put(
+                        column,
+                        column == Column.KAFKA
+                                ? ClusterBench.startKafka(options.kafkaLibraries, own)
+                                : ClusterBench.startFreshet(
+                                        options.home, own, stores.settings(column), Store.CREDENTIALS));
             }
+            ReplicatedLoads loads = new ReplicatedLoads(options.home, clusters, options.size, table);
+            if (COMPARED.containsAll(columns)) {
+                loads.measureAll();
+            } else if (columns.contains(Column.S3)) {
+                loads.measureServices();
+            }
+            for (Column column : columns) {
+                try (ClusterBench cluster = Objects.requireNonNull(clusters.remove(column))) {
+                    // A block WAL on a local disk has no failover to measure.
+                    cluster.measureChanges(
+                            column == Column.BLOCK ? 0 : options.kills,
+                            options.moveGib,
+                            (figure, value) -> table.add(column, figure, 1, value));
+                }
+            }
+        } finally {
+            clusters.values().forEach(ClusterBench::close);
         }
         Commands.delete(directory);
     }

@@ -15,15 +15,20 @@ import javax.net.ServerSocketFactory;
 /** The simulated stores of one column: S3, and three S3 Express buckets of which the first is in the broker's zone. */
 record HeadlineStores(Store main, List<Store> express) implements AutoCloseable {
     static HeadlineStores start() throws IOException {
-        List<Store> express = new ArrayList<>();
-        for (int zone = 0; zone < 3; zone++) {
-            express.add(inMemory(StoreLatency.likeS3Express(11 + zone, zone > 0)));
-        }
-        return new HeadlineStores(inMemory(StoreLatency.likeS3(7)), express);
+        return start(0);
     }
 
-    private static Store inMemory(StoreLatency latency) throws IOException {
-        return Store.inMemory(ServerSocketFactory.getDefault()).latency(latency);
+    /** @param reservedBytes the memory that the main store allocates in advance */
+    static HeadlineStores start(long reservedBytes) throws IOException {
+        List<Store> express = new ArrayList<>();
+        for (int zone = 0; zone < 3; zone++) {
+            express.add(inMemory(StoreLatency.likeS3Express(11 + zone, zone > 0), 0));
+        }
+        return new HeadlineStores(inMemory(StoreLatency.likeS3(7), reservedBytes), express);
+    }
+
+    private static Store inMemory(StoreLatency latency, long reservedBytes) throws IOException {
+        return Store.inMemory(ServerSocketFactory.getDefault(), reservedBytes).latency(latency);
     }
 
     /** The settings that the single broker and the cluster of a column share. */

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** One key for either server's TLS listener, and what a client needs to trust it. */
-final class TlsAccess {
+public final class TlsAccess {
     private static final String PASSWORD = "benchmark";
 
     private final Path keys;
@@ -17,7 +17,7 @@ final class TlsAccess {
     }
 
     /** Makes the key in {@code directory}, with the JDK's own tool. */
-    static TlsAccess create(Path directory) throws IOException, InterruptedException {
+    public static TlsAccess create(Path directory) throws IOException, InterruptedException {
         Path keys = directory.resolve("server.p12");
         Files.deleteIfExists(keys);
         Process created = new ProcessBuilder(
@@ -49,7 +49,7 @@ final class TlsAccess {
         return new TlsAccess(keys);
     }
 
-    Map<String, String> server() {
+    public Map<String, String> server() {
         return Map.of(
                 "ssl.keystore.type",
                 "PKCS12",

@@ -129,10 +129,17 @@ public final class KafkaProcess extends ServerProcess {
     /** Formats at least three nodes, of which the first three are voters. The caller launches and closes them. */
     public static List<ServerProcess> prepareCluster(Setup setup, Path directory, int count)
             throws IOException, InterruptedException {
+        return prepareCluster(setup, directory, count, id -> Map.of());
+    }
+
+    /** @param overrides by node ID; the value of {@code listeners} is added to the default listeners */
+    public static List<ServerProcess> prepareCluster(
+            Setup setup, Path directory, int count, IntFunction<Map<String, String>> overrides)
+            throws IOException, InterruptedException {
         Quorum quorum = Quorum.of(VOTERS);
         List<ServerProcess> nodes = new ArrayList<>();
         for (int id = 1; id <= count; id++) {
-            nodes.add(format(setup, quorum, directory.resolve("node-" + id), id, Map.of()));
+            nodes.add(format(setup, quorum, directory.resolve("node-" + id), id, overrides.apply(id)));
         }
         return nodes;
     }

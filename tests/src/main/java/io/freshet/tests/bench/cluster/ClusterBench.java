@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
@@ -20,19 +19,16 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/**
- * Measures the loads and failovers of three nodes, then adds a fourth and moves half of the partitions of a filled topic to it.
- *
- * @param gib the size of that topic; 0 omits the move
- * @param failures how often each kind of failure is caused
- * @param results receives each figure with its name
- */
-public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjDoubleConsumer<String> results) {
+/** Three running nodes and a fourth that can be added, and the measurements that change them. Used by one thread. */
+public final class ClusterBench implements AutoCloseable {
+    /** Both have replication factor 3 and {@code min.insync.replicas=2}. */
+    public static final String LOADED_TOPIC = "loaded";
+
+    public static final String SERVICES_TOPIC = "services";
+
     private static final String TOPIC = "filled";
     private static final int PARTITIONS = 100;
-    private static final String LOADED_TOPIC = "loaded";
     private static final int LOADED_PARTITIONS = 18;
-    private static final String SERVICES_TOPIC = "services";
     private static final int SERVICES_PARTITIONS = 120;
     private static final int RECORD_BYTES = 16_384;
 
@@ -43,64 +39,91 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
     private static final long GIB = 1L << 30;
     private static final Duration CALM = Duration.ofSeconds(10);
 
-    /** Runs on topics with replication factor 3 and {@code min.insync.replicas=2}. */
-    public interface Loads {
-        void run(List<ServerProcess> brokers, String topic, String servicesTopic) throws Exception;
+    private final Nodes nodes;
+    private final TlsListeners tls;
+    private final ClusterAdmin admin;
+
+    private ClusterBench(List<ServerProcess> processes, TlsListeners tls) throws Exception {
+        this.nodes = new Nodes(processes);
+        this.tls = tls;
+        brokers().forEach(ServerProcess::launch);
+        this.admin = new ClusterAdmin(nodes.bootstrap());
+        admin.awaitBrokers(Nodes.VOTERS);
+        createReplicated(LOADED_TOPIC, LOADED_PARTITIONS);
+        createReplicated(SERVICES_TOPIC, SERVICES_PARTITIONS);
     }
 
-    public void measureKafka(Path libraries, Path directory) throws Exception {
-        try (Nodes nodes = new Nodes(KafkaProcess.prepareCluster(
-                KafkaProcess.Setup.forBenchmark(libraries, "1g"), directory, Nodes.COUNT))) {
-            measure(nodes);
-        }
+    public static ClusterBench startKafka(Path libraries, Path directory) throws Exception {
+        TlsListeners tls = TlsListeners.create(directory);
+        return new ClusterBench(
+                KafkaProcess.prepareCluster(
+                        KafkaProcess.Setup.forBenchmark(libraries, "1g"),
+                        directory,
+                        Nodes.COUNT,
+                        id -> tls.settings(id, "")),
+                tls);
     }
 
-    public void measureFreshet(
+    public static ClusterBench startFreshet(
             Path distribution, Path directory, Map<String, String> settings, Map<String, String> environment)
             throws Exception {
-        Cluster cluster = Cluster.of(directory, Nodes.COUNT)
+        TlsListeners tls = TlsListeners.create(directory);
+        Cluster cluster = Cluster.of(directory.resolve("nodes"), Nodes.COUNT)
                 .distribution(distribution)
                 .settings(settings)
                 .settings(Map.of("balance.enabled", "false"))
-                .nodeSettings(node -> Map.of("broker.rack", "rack-" + node.id() % Nodes.VOTERS))
+                .nodeSettings(node -> {
+                    Map<String, String> own =
+                            tls.settings(node.id(), node.settings().get("listeners") + ",");
+                    own.put("broker.rack", "rack-" + node.id() % Nodes.VOTERS);
+                    return own;
+                })
                 .environment(Map.of("KAFKA_HEAP_OPTS", System.getenv().getOrDefault("KAFKA_HEAP_OPTS", "")))
                 .environment(environment)
                 .prepare();
-        try (Nodes nodes = new Nodes(cluster.ids().stream().map(cluster::node).toList())) {
-            measure(nodes);
+        return new ClusterBench(cluster.ids().stream().map(cluster::node).toList(), tls);
+    }
+
+    public List<ServerProcess> brokers() {
+        return nodes.processes().subList(0, Nodes.VOTERS);
+    }
+
+    public String tlsBootstrap() {
+        return tls.address(1);
+    }
+
+    /**
+     * Deletes the topics of the loads and measures failovers. Then adds the fourth node, and moves half of a filled topic to it.
+     *
+     * @param failures how often each kind of failure is caused
+     * @param gib the size of that topic; 0 omits the move
+     * @param results receives each figure with its name
+     */
+    public void measureChanges(int failures, double gib, ObjDoubleConsumer<String> results) throws Exception {
+        admin.delete(SERVICES_TOPIC);
+        admin.delete(LOADED_TOPIC); // a killed Kafka broker would have to recover it
+        if (failures > 0) {
+            Failovers.measure(nodes, admin, failures, results);
+        }
+        if (gib > 0) {
+            expand(gib, results);
         }
     }
 
-    private void measure(Nodes nodes) throws Exception {
-        for (int id = 1; id <= Nodes.VOTERS; id++) {
-            nodes.get(id).launch();
-        }
-        try (ClusterAdmin admin = new ClusterAdmin(nodes.bootstrap())) {
-            admin.awaitBrokers(Nodes.VOTERS);
-            if (loads.isPresent()) {
-                createReplicated(admin, LOADED_TOPIC, LOADED_PARTITIONS);
-                createReplicated(admin, SERVICES_TOPIC, SERVICES_PARTITIONS);
-                loads.get().run(nodes.processes().subList(0, Nodes.VOTERS), LOADED_TOPIC, SERVICES_TOPIC);
-                admin.delete(SERVICES_TOPIC);
-                admin.delete(LOADED_TOPIC); // a killed Kafka broker would have to recover it
-            }
-            if (failures > 0) {
-                Failovers.measure(nodes, admin, failures, results);
-            }
-            if (gib > 0) {
-                expand(nodes, admin);
-            }
-        }
+    @Override
+    public void close() {
+        admin.close();
+        nodes.close();
     }
 
-    private static void createReplicated(ClusterAdmin admin, String topic, int partitions) throws Exception {
+    private void createReplicated(String topic, int partitions) throws Exception {
         admin.create(topic, Nodes.assignment(partitions, Nodes.VOTERS), Map.of("min.insync.replicas", "2"));
         admin.awaitPreferred(topic);
     }
 
-    private void expand(Nodes nodes, ClusterAdmin admin) throws Exception {
+    private void expand(double gib, ObjDoubleConsumer<String> results) throws Exception {
         admin.create(TOPIC, Nodes.assignment(PARTITIONS, 1), Map.of());
-        fill(nodes);
+        fill(gib);
         try (WriteClock clock = new WriteClock(nodes.bootstrap(), TOPIC, PARTITIONS, Duration.ofMillis(100))) {
             nodes.get(Nodes.COUNT).launch();
             admin.awaitBrokers(Nodes.COUNT);
@@ -119,7 +142,7 @@ public record ClusterBench(Optional<Loads> loads, double gib, int failures, ObjD
         }
     }
 
-    private void fill(Nodes nodes) {
+    private void fill(double gib) {
         long records = (long) (gib * GIB / RECORD_BYTES);
         byte[] pattern = new byte[PATTERN_BYTES];
         new Random(1).nextBytes(pattern);

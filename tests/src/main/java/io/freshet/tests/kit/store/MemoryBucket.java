@@ -2,6 +2,7 @@
 package io.freshet.tests.kit.store;
 
 import io.freshet.tests.kit.store.StoreRequest.Kind;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -15,16 +16,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The S3 requests that a broker sends, on objects in direct memory. It verifies neither signatures nor checksums, and does not escape
@@ -32,14 +36,36 @@ import java.util.regex.Pattern;
  */
 final class MemoryBucket implements Backend.Connection {
     private static final String NONCE = "x-amz-meta-freshet-nonce";
+    private static final int SLAB_BYTES = 256 << 20;
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
 
+    private final Queue<ByteBuffer> slabs = new ArrayDeque<>();
     private final NavigableMap<String, Stored> objects = new ConcurrentSkipListMap<>();
     private final Map<String, Upload> uploads = new ConcurrentHashMap<>();
 
-    private record Stored(ByteBuffer bytes, String nonce, Instant modified) {}
+    /** The parts of an upload are not copied, because the store shares the cores with the servers that are measured. */
+    private record Stored(ByteBuf bytes, String nonce, Instant modified) {}
 
     private record Upload(String nonce, NavigableMap<Integer, ByteBuffer> parts) {}
+
+    /** The first use of memory costs more CPU than the rest of a request. */
+    MemoryBucket(long reservedBytes) {
+        for (long bytes = 0; bytes < reservedBytes; bytes += SLAB_BYTES) {
+            slabs.add(ByteBuffer.allocateDirect(SLAB_BYTES));
+        }
+    }
+
+    private synchronized @Nullable ByteBuffer takeReserved(int sizeBytes) {
+        while (!slabs.isEmpty() && sizeBytes <= SLAB_BYTES) {
+            ByteBuffer slab = slabs.element();
+            if (slab.remaining() >= sizeBytes) {
+                slab.position(slab.position() + sizeBytes);
+                return slab.slice(slab.position() - sizeBytes, sizeBytes);
+            }
+            slabs.remove();
+        }
+        return null;
+    }
 
     @Override
     public HttpMessage exchange(HttpMessage request, byte[] buffer) throws IOException {
@@ -56,7 +82,7 @@ final class MemoryBucket implements Backend.Connection {
             case PUT ->
                 put(
                         key,
-                        new Stored(body, nonce, Instant.now()),
+                        new Stored(Unpooled.wrappedBuffer(body), nonce, Instant.now()),
                         !request.header("if-none-match").isEmpty());
             case GET, HEAD -> get(key, request.header("range"));
             case LIST -> list(query);
@@ -68,8 +94,10 @@ final class MemoryBucket implements Backend.Connection {
     }
 
     /** Removes the SDK's {@code aws-chunked} encoding, if any. */
-    private static ByteBuffer readBody(HttpMessage request, byte[] buffer) throws IOException {
-        ByteBuffer body = ByteBuffer.allocateDirect(Math.toIntExact(request.decodedLength()));
+    private ByteBuffer readBody(HttpMessage request, byte[] buffer) throws IOException {
+        int sizeBytes = Math.toIntExact(request.decodedLength());
+        ByteBuffer body =
+                Objects.requireNonNullElseGet(takeReserved(sizeBytes), () -> ByteBuffer.allocateDirect(sizeBytes));
         OutputStream out = new ByteBufOutputStream(Unpooled.wrappedBuffer(body).clear());
         if (request.decodedLength() == request.length()) {
             request.copyBody(request.length(), out, buffer);
@@ -87,14 +115,14 @@ final class MemoryBucket implements Backend.Connection {
     }
 
     private static HttpMessage response(int status, String text) {
-        return response(status, Map.of("etag", "\"0\""), StandardCharsets.UTF_8.encode(text));
+        return response(status, Map.of("etag", "\"0\""), Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
     }
 
-    private static HttpMessage response(int status, Map<String, String> fields, ByteBuffer body) {
-        List<String> headers = new ArrayList<>(List.of("content-length: " + body.remaining()));
+    private static HttpMessage response(int status, Map<String, String> fields, ByteBuf body) {
+        List<String> headers = new ArrayList<>(List.of("content-length: " + body.readableBytes()));
         fields.forEach((name, value) -> headers.add(name + ": " + value));
-        InputStream content = new ByteBufInputStream(Unpooled.wrappedBuffer(body));
-        return new HttpMessage("HTTP/1.1 " + status + " S3", headers, content, body.remaining());
+        InputStream content = new ByteBufInputStream(body);
+        return new HttpMessage("HTTP/1.1 " + status + " S3", headers, content, body.readableBytes());
     }
 
     private static Map<String, String> query(URI target) {
@@ -127,7 +155,7 @@ final class MemoryBucket implements Backend.Connection {
         if (range.isEmpty()) {
             return response(200, fields, object.bytes.duplicate());
         }
-        int size = object.bytes.limit();
+        int size = object.bytes.readableBytes();
         String[] bounds = range.substring("bytes=".length()).split("-", 2);
         boolean isSuffix = bounds[0].isEmpty();
         int start = isSuffix ? Math.max(0, size - Integer.parseInt(bounds[1])) : Integer.parseInt(bounds[0]);
@@ -157,7 +185,7 @@ final class MemoryBucket implements Backend.Connection {
                 .forEach(entry -> xml.append(element(
                         "Contents",
                         element("Key", entry.getKey())
-                                + element("Size", entry.getValue().bytes.limit())
+                                + element("Size", entry.getValue().bytes.readableBytes())
                                 + element("LastModified", entry.getValue().modified))));
         return response(200, xml.append("</ListBucketResult>").toString());
     }
@@ -182,10 +210,9 @@ final class MemoryBucket implements Backend.Connection {
         if (upload == null) {
             return HttpMessage.error(404, "NoSuchUpload");
         }
-        ByteBuffer whole = ByteBuffer.allocateDirect(
-                upload.parts.values().stream().mapToInt(ByteBuffer::limit).sum());
-        upload.parts.values().forEach(part -> whole.put(part.duplicate()));
-        objects.put(key, new Stored(whole.flip(), upload.nonce, Instant.now()));
+        ByteBuf whole = Unpooled.wrappedUnmodifiableBuffer(
+                upload.parts.values().stream().map(Unpooled::wrappedBuffer).toArray(ByteBuf[]::new));
+        objects.put(key, new Stored(whole, upload.nonce, Instant.now()));
         return response(200, element("CompleteMultipartUploadResult", element("Key", key)));
     }
 
@@ -197,7 +224,7 @@ final class MemoryBucket implements Backend.Connection {
             return response(
                     200,
                     Map.of("content-type", "application/xml"),
-                    StandardCharsets.UTF_8.encode(element("DeleteResult", "")));
+                    Unpooled.copiedBuffer(element("DeleteResult", ""), StandardCharsets.UTF_8));
         }
         if (uploadId.isEmpty()) {
             objects.remove(key);

@@ -77,7 +77,12 @@ public final class Store implements Closeable {
 
     /** For benchmarks only: verifies nothing, and needs so little CPU that the model alone determines the latency. */
     public static Store inMemory(ServerSocketFactory sockets) throws IOException {
-        MemoryBucket objects = new MemoryBucket();
+        return inMemory(sockets, 0);
+    }
+
+    /** @param reservedBytes the memory that is allocated in advance, so that requests need less CPU */
+    public static Store inMemory(ServerSocketFactory sockets, long reservedBytes) throws IOException {
+        MemoryBucket objects = new MemoryBucket(reservedBytes);
         return new Store(() -> objects, BENCHMARK_BUCKET, LOOPBACK, sockets);
     }
 
