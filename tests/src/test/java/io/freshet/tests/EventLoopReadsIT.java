@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import io.freshet.tests.kit.cluster.EmbeddedServer;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +33,9 @@ class EventLoopReadsIT {
     private static final String EVENT_LOOP = "freshet-network";
     private static final TopicPartition PARTITION = new TopicPartition("events", 0);
 
+    private static final Map<String, String> SETTINGS =
+            Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
+
     private final AtomicInteger storeCalls = new AtomicInteger();
     private final Queue<String> callsOnEventLoops = new ConcurrentLinkedQueue<>();
 
@@ -39,18 +44,40 @@ class EventLoopReadsIT {
 
     @Test
     void producersAndConsumersAtTheTailAreServedFromMemory() throws Exception {
-        Path data = directory.resolve("data");
-        Map<String, String> settings = Map.of(
-                "offsets.topic.num.partitions", "1",
-                "transaction.state.log.num.partitions", "1");
-        try (EmbeddedServer server = EmbeddedServer.start(data, settings);
-                KafkaProducer<String, String> producer = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", server.bootstrap(), "transactional.id", "writer"),
+        try (EmbeddedServer server = EmbeddedServer.start(data(), SETTINGS)) {
+            // Until an upload has been committed, so that the tail has both kinds of records.
+            check(
+                    server.bootstrap(),
+                    List.of(assertThat(server).extracting("server").actual()),
+                    () -> server.metric("freshet_storage_upload_objects_total") > 0);
+        }
+    }
+
+    /** Event loops put the slots of the replicated WAL. */
+    @Test
+    void soAreThoseOfThreeNodes() throws Exception {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(data(), 3, SETTINGS)) {
+            cluster.createTopic(PARTITION.topic(), 1, 1);
+            AtomicInteger exchanges = new AtomicInteger();
+            check(
+                    cluster.bootstrap(),
+                    List.of(cluster.server(1), cluster.server(2), cluster.server(3)),
+                    () -> exchanges.incrementAndGet() >= 10);
+        }
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private void check(String bootstrap, List<Object> servers, Callable<Boolean> isEnough) throws Exception {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", bootstrap, "transactional.id", "writer"),
                         new StringSerializer(),
                         new StringSerializer());
                 KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                         Map.of(
-                                "bootstrap.servers", server.bootstrap(),
+                                "bootstrap.servers", bootstrap,
                                 "group.id", "reader",
                                 "isolation.level", "read_committed",
                                 "fetch.max.wait.ms", "20",
@@ -63,13 +90,14 @@ class EventLoopReadsIT {
             consumer.subscribe(List.of(PARTITION.topic()));
             exchange(producer, consumer);
 
-            countCallsOfRocksDb(server);
+            for (Object server : servers) {
+                countCallsOfRocksDb(server);
+            }
             files.enable("jdk.FileRead").withThreshold(Duration.ZERO);
             files.start();
-            // Until an upload has been committed, so that the tail has both kinds of records.
             await().atMost(Duration.ofSeconds(60)).pollInSameThread().until(() -> {
                 exchange(producer, consumer);
-                return server.metric("freshet_storage_upload_objects_total") > 0;
+                return isEnough.call();
             });
             consumer.seekToBeginning(List.of(PARTITION));
             exchange(producer, consumer);
@@ -82,7 +110,7 @@ class EventLoopReadsIT {
                     .isNotEmpty()
                     .filteredOn(read -> read.getThread().getJavaName().startsWith(EVENT_LOOP))
                     .map(read -> String.valueOf(read.getString("path")))
-                    .noneMatch(path -> path.startsWith(data.toString()));
+                    .noneMatch(path -> path.startsWith(data().toString()));
         }
     }
 
@@ -110,9 +138,9 @@ class EventLoopReadsIT {
     }
 
     /** Every call of the database takes a permit, which keeps it open. */
-    private void countCallsOfRocksDb(EmbeddedServer server) throws ReflectiveOperationException {
+    private void countCallsOfRocksDb(Object server) throws ReflectiveOperationException {
         Object tables = assertThat(server)
-                .extracting("server.wired.metadata.state.manifests.store.tables")
+                .extracting("wired.metadata.state.manifests.store.tables")
                 .actual();
         Field field = tables.getClass().getDeclaredField("permits");
         field.setAccessible(true);

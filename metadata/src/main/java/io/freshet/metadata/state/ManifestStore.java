@@ -326,8 +326,8 @@ public final class ManifestStore implements AutoCloseable {
         if (changes.changedTables().contains(Table.OBJECTS)) {
             objectTotals = readObjectTotals();
         }
-        applied = last;
         changes.changedTables().forEach(table -> versions.incrementAndGet(table.ordinal()));
+        applied = last; // after the versions, so that no cache is older than this offset
     }
 
     /** A frozen state to write a snapshot from; holds back {@link #close()} until it is closed. */

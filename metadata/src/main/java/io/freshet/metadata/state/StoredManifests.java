@@ -17,6 +17,7 @@ import io.freshet.metadata.undo.UndoState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,11 @@ final class StoredManifests implements Manifests {
 
     /** There are few, and those who look after them ask again and again. */
     private volatile Wals wals = new Wals(-1, List.of());
+
+    /** Event loops read them for each heartbeat. */
+    private volatile Members members = new Members(-1, Map.of());
+
+    private record Members(long version, Map<Integer, MemberState> byId) {}
 
     private record Wals(long version, List<WalState> wals) {}
 
@@ -223,10 +229,9 @@ final class StoredManifests implements Manifests {
 
     @Override
     public List<WalState> abandonedWals() {
-        Map<Integer, MemberState> members = new HashMap<>();
-        members().forEach(member -> members.put(member.brokerId(), member));
+        Map<Integer, MemberState> owners = membersById();
         return wals().stream()
-                .filter(wal -> !wal.isSealed() && isGone(wal.brokerId(), members.get(wal.brokerId())))
+                .filter(wal -> !wal.isSealed() && isGone(wal.brokerId(), owners.get(wal.brokerId())))
                 .toList();
     }
 
@@ -237,20 +242,29 @@ final class StoredManifests implements Manifests {
 
     @Override
     public Optional<MemberState> member(int brokerId) {
-        byte[] key = Rows.key(brokerId);
-        byte[] value = store.get(Table.MEMBERS, key);
-        return value == null ? Optional.empty() : Optional.of(Rows.decodeMember(key, value));
+        return Optional.ofNullable(membersById().get(brokerId));
     }
 
     @Override
     public List<MemberState> members() {
-        List<MemberState> found = new ArrayList<>();
-        store.scan(Table.MEMBERS, rows -> {
-            for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-                found.add(Rows.decodeMember(rows.key(), rows.value()));
-            }
-        });
-        return found;
+        return new ArrayList<>(membersById().values());
+    }
+
+    private Map<Integer, MemberState> membersById() {
+        long version = store.version(Table.MEMBERS);
+        Members known = members;
+        if (known.version != version) {
+            Map<Integer, MemberState> found = new LinkedHashMap<>();
+            store.scan(Table.MEMBERS, rows -> {
+                for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+                    MemberState member = Rows.decodeMember(rows.key(), rows.value());
+                    found.put(member.brokerId(), member);
+                }
+            });
+            known = new Members(version, found);
+            members = known;
+        }
+        return known.byId;
     }
 
     @Override
