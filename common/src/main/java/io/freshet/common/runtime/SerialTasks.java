@@ -39,6 +39,22 @@ public final class SerialTasks implements Executor {
         wake();
     }
 
+    /**
+     * Like {@link #execute}, but saves a thread switch: if nothing is queued or running, the calling thread runs the task and one round.
+     * It never runs other tasks. The caller must hold no lock that they could need.
+     */
+    public void executeHere(Runnable task) {
+        if (!state.compareAndSet(IDLE, ACTIVE)) {
+            execute(task);
+            return;
+        }
+        runLogged(task);
+        runLogged(round);
+        if (!state.compareAndSet(ACTIVE, IDLE)) {
+            executor.execute(this::run);
+        }
+    }
+
     /** Ensures that a round begins after this call. */
     public void wake() {
         while (true) {

@@ -18,12 +18,13 @@ import org.slf4j.LoggerFactory;
 public final class TaskBatch {
     private static final Logger LOG = LoggerFactory.getLogger(TaskBatch.class);
     private static final ThreadLocal<TaskBatch> OF_THREAD = ThreadLocal.withInitial(TaskBatch::new);
+    private static final Executor CALLING_THREAD = Runnable::run;
 
     private @Nullable Map<Executor, List<Runnable>> collected;
 
     private TaskBatch() {}
 
-    /** Runs {@code work}, and then submits the tasks that it passed to {@link #execute}. It must not wait for them. */
+    /** Runs {@code work}, and then submits the tasks that it passed to {@link #execute}. It must not wait for them, and the caller must hold no lock. */
     public static void collect(Runnable work) {
         TaskBatch batch = OF_THREAD.get();
         if (batch.collected != null) {
@@ -51,6 +52,23 @@ public final class TaskBatch {
         } else {
             collected.computeIfAbsent(executor, unused -> new ArrayList<>()).add(task);
         }
+    }
+
+    /**
+     * Runs {@code task} once on the calling thread at the end of its {@link #collect}, however often it is passed until then.
+     *
+     * @return false, and does nothing, outside of one
+     */
+    public static boolean runAtEnd(Runnable task) {
+        Map<Executor, List<Runnable>> collected = OF_THREAD.get().collected;
+        if (collected == null) {
+            return false;
+        }
+        List<Runnable> own = collected.computeIfAbsent(CALLING_THREAD, unused -> new ArrayList<>(1));
+        if (!own.contains(task)) {
+            own.add(task);
+        }
+        return true;
     }
 
     private static void submit(Executor executor, List<Runnable> tasks) {

@@ -44,4 +44,22 @@ class SerialTasksTest {
         pool.remove().run();
         assertThat(events).hasSize(3);
     }
+
+    @Test
+    void theCallerRunsOnlyItsOwnTaskAndOneRound() {
+        tasks.executeHere(() -> {
+            tasks.setRound(() -> events.add("round"));
+            tasks.executeHere(() -> events.add("nested"));
+            events.add("own");
+        });
+        assertThat(events).containsExactly("own", "round");
+
+        tasks.executeHere(() -> events.add("later"));
+        pool.remove().run();
+        assertThat(events).containsExactly("own", "round", "nested", "later", "round");
+
+        tasks.executeHere(() -> events.add("idle"));
+        assertThat(events).endsWith("idle", "round");
+        assertThat(pool).isEmpty();
+    }
 }

@@ -52,4 +52,18 @@ class TaskBatchTest {
         TaskBatch.execute(stopped, () -> ran.add(1));
         assertThat(ran).containsExactly(1);
     }
+
+    @Test
+    void aTaskAtTheEndRunsOnceAndOnlyInABatch() {
+        Runnable task = () -> ran.add(1);
+        assertThat(TaskBatch.runAtEnd(task)).isFalse();
+
+        TaskBatch.collect(() -> {
+            assertThat(TaskBatch.runAtEnd(task)).isTrue();
+            TaskBatch.collect(() -> TaskBatch.runAtEnd(task));
+            ran.add(0);
+        });
+
+        assertThat(ran).containsExactly(0, 1);
+    }
 }

@@ -144,7 +144,7 @@ final class ThirdCopy implements CopyRule {
 
     /** One timer serves all slots, because most of them are durable before it fires. */
     private void arm(long delayNs) {
-        timer = retries.after(TimeUnit.NANOSECONDS.toMillis(delayNs + 999_999), this::sendLateSlots);
+        timer = retries.briefAfter(TimeUnit.NANOSECONDS.toMillis(delayNs + 999_999), this::sendLateSlots);
     }
 
     private void sendLateSlots() {

@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.SerialTasks;
+import io.freshet.common.runtime.TaskBatch;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.ObjectStore;
@@ -50,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * indefinitely; {@link #stalledBy()} returns the cause. The WAL stops permanently only if another process's object occupies one of its
  * slots or the quorum rejects it. All pending and later entries then fail, and {@link #failure()} returns the cause.
  *
- * <p>It has no thread: it runs on the executor of {@link S3WalServices}, one task at a time. Thread-safe.
+ * <p>It has no thread: it runs on the executor of {@link S3WalServices}, one task at a time. The replicated WAL puts and completes
+ * slots on the thread that causes it. Thread-safe.
  */
 public final class S3Wal implements WriteAheadLog {
     /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
@@ -78,6 +80,12 @@ public final class S3Wal implements WriteAheadLog {
     private final @Nullable StoreWatch watch;
     private final @Nullable LateOpening lateOpening;
     private final @Nullable FenceCheck fenceCheck;
+
+    /**
+     * Lets the appending thread put the slot, after all appends of its {@link TaskBatch}. Otherwise the first partition of a request would
+     * get a slot of its own, and the others would wait for it. Null if slots linger, and their requests take long to build.
+     */
+    private final @Nullable Runnable launch;
 
     private S3Wal(
             S3WalConfig config,
@@ -110,6 +118,7 @@ public final class S3Wal implements WriteAheadLog {
                 config.flight().minHedgeDelayMs());
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
         this.lane = new SlotLane(parts, uploadLimits, entries, pendingBytes, opened.proof());
+        this.launch = targets.arePaced() ? null : () -> tasks.executeHere(() -> {});
         this.lateOpening = opened.isRegistered() ? null : new LateOpening(parts, lane);
         this.watch = protocol.watch(parts, opened.placement(), lane).orElse(null);
         this.fenceCheck = protocol.fenceSearch(parts, opened.placement(), lane)
@@ -229,7 +238,9 @@ public final class S3Wal implements WriteAheadLog {
         prepare();
         pendingBytes.add(size);
         entries.offer(entry);
-        tasks.wake();
+        if (launch == null || !TaskBatch.runAtEnd(launch)) {
+            tasks.wake();
+        }
     }
 
     /**

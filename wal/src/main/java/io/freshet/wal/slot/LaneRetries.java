@@ -42,6 +42,11 @@ public final class LaneRetries {
         return scheduler.schedule(delayMs, () -> tasks.execute(next));
     }
 
+    /** As {@link #after}, for a frequent and short task, which may run on the scheduler's thread. */
+    public Scheduler.Cancellable briefAfter(long delayMs, Runnable next) {
+        return scheduler.schedule(delayMs, () -> tasks.executeHere(next));
+    }
+
     /** The first success of {@code call}, or its last error after {@code maxTries}; only passing troubles are tried again. */
     public <T> CompletableFuture<T> repeat(int maxTries, Supplier<CompletableFuture<T>> call) {
         return RetryLoop.run(call, tasks::execute, (error, failures, retry) -> {

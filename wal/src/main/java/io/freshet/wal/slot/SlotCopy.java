@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +94,10 @@ final class SlotCopy {
         long putAtNs = context.services().clock().nanoTime();
         long retryBytes = failures > 0 ? slot.sizeBytes() : 0;
         target.addRetry(retryBytes);
+        // A thread switch is a large part of the time that a replica needs.
+        Executor lane = target.store().isPaced() ? context.tasks() : context.tasks()::executeHere;
         slot.putTo(target.store())
-                .whenComplete((outcome, error) -> context.tasks().execute(() -> {
+                .whenComplete((outcome, error) -> lane.execute(() -> {
                     target.addRetry(-retryBytes);
                     onResponse(admission, putAtNs, outcome, error);
                 }));

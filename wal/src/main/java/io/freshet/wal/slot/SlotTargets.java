@@ -31,7 +31,7 @@ public final class SlotTargets {
         return rule;
     }
 
-    boolean arePaced() {
+    public boolean arePaced() {
         return all.get(0).store().isPaced();
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-flight write of one slot to the lane's stores. The slot is written when a majority of them hold a {@link SlotCopy}. Used by the
- * lane only. A large slot is encoded, and its requests are built, on other threads of the lane's executor, because both read every byte.
+ * lane only. A large slot is encoded, and its requests to buckets are built, on other threads of the lane's executor, because both read every byte.
  */
 public final class SlotWrite {
     /** Callbacks from a slot to its lane, which run as tasks of the lane. */
@@ -131,7 +131,7 @@ public final class SlotWrite {
 
     CompletableFuture<PutOutcome> putTo(SlotStore store) {
         return CompletableFuture.completedFuture(bytes().body())
-                .thenComposeAsync(body -> store.put(name.key(), body), worker());
+                .thenComposeAsync(body -> store.put(name.key(), body), store.isPaced() ? worker() : Runnable::run);
     }
 
     /** Completes with whether the store holds this slot, and not another process's. */

@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.common.runtime.TaskBatch;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.wal.replica.MemoryStamps;
 import io.freshet.wal.replica.ReplicaDisk;
@@ -99,6 +100,23 @@ class ReplicatedWalTest {
         try (ReplicaDisk.File file = voters.disk(id).open(voters.disk(id).list().get(0))) {
             file.write(4096L * slot + 100, List.of(ByteBuffer.wrap(new byte[] {-1})));
         }
+    }
+
+    @Test
+    void theAppendsOfOneBatchShareASlotThatTheirThreadPuts() {
+        S3Wal wal = open("abc");
+        append(wal);
+        List<SimEntry> entries = List.of(new SimEntry(2, 1, 0, "a"), new SimEntry(3, 1, 0, "b"));
+
+        TaskBatch.collect(() -> entries.forEach(entry -> {
+            wal.append(entry);
+            runtime.advance(5);
+        }));
+        assertThat(wal.pendingBytes()).as("nothing was put during the batch").isPositive();
+        runtime.advance(40);
+
+        assertThat(entries).allMatch(SimEntry::isDurable);
+        assertThat(wal.endLsn()).isEqualTo(2);
     }
 
     /** The owner is broker 5. */
