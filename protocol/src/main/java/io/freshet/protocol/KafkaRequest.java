@@ -64,6 +64,9 @@ public interface KafkaRequest extends Caller {
         return RequestWatch.NONE;
     }
 
+    /** Reports what the client waits for, once for each path that a part of the request takes. Called before responding. */
+    default void writes(WriteKind kind) {}
+
     /** Sends the response. {@link SlicedRecords} in it are released when they are written or the connection closes. */
     void respond(AbstractResponse response);
 

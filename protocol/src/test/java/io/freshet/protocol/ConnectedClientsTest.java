@@ -27,6 +27,7 @@ class ConnectedClientsTest extends ServerOnSockets {
         };
         RequestHandler slow = request -> {
             nowMs.addAndGet(1_000);
+            request.writes(WriteKind.ONE_RECORD);
             request.respond(new ProduceResponse(new ProduceResponseData()));
         };
         server = KafkaServers.start(config(), slow, EnabledApis.stable(), meters, clock);

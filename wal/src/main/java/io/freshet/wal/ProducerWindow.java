@@ -21,6 +21,9 @@ public final class ProducerWindow {
     /** Half of the default {@code batch.size}. */
     private static final int LARGE_REQUEST_BYTES = 8192;
 
+    /** Smaller requests often have the same number of records by chance. */
+    private static final int MIN_COUNT_LIMIT = 16;
+
     private final WaitShare share;
     private final VaryingBatches batches = new VaryingBatches();
     private int requests;
@@ -36,6 +39,8 @@ public final class ProducerWindow {
     private long lingerNs;
     private double lastRound;
     private int fullRounds;
+    private long lastRequestRecords;
+    private boolean hasFullBatches;
 
     /** The consecutive full rounds that are required. It grows whenever a faster response has not raised the throughput. */
     private int probationRounds;
@@ -52,6 +57,27 @@ public final class ProducerWindow {
 
     /** @param lingerMs how long the request can be delayed for batching */
     public synchronized Urgency sent(long nowNs, long requestRecords, long requestBytes, int lingerMs) {
+        Urgency urgency = add(nowNs, requestRecords, requestBytes, lingerMs);
+        if (!hasPipelined) {
+            // Only a WAL that lingers can test whether a faster response raises the throughput.
+            hasFullBatches = (requestRecords >= MIN_COUNT_LIMIT && requestRecords == lastRequestRecords)
+                    || (lingerMs > 0
+                            && urgency != Urgency.NONE
+                            && requestBytes >= LARGE_REQUEST_BYTES
+                            && requestRecords > 1);
+        } else if (requests >= MAX_REQUESTS) {
+            hasFullBatches = hasBacklog(requestBytes);
+        }
+        lastRequestRecords = requestRecords;
+        return urgency;
+    }
+
+    /** Whether the size of its batches limited the producer when it last had its maximum of requests in flight. */
+    public synchronized boolean hasFullBatches() {
+        return hasFullBatches;
+    }
+
+    private Urgency add(long nowNs, long requestRecords, long requestBytes, int lingerMs) {
         if (!isInRound) {
             isInRound = true;
             roundAtNs = nowNs;
@@ -113,6 +139,7 @@ public final class ProducerWindow {
         }
         windowRecords = Math.max(records, isSlow ? (windowRecords + records) / 2 : windowRecords);
         windowBytes = Math.max(bytes, isSlow ? (windowBytes + bytes) / 2 : windowBytes);
+        hasFullBatches &= !hasPipelined || requests == MAX_REQUESTS;
         lastRoundRequests = requests;
         isMeasured |= isSlow;
     }

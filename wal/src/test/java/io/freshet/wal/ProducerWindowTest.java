@@ -34,4 +34,37 @@ class ProducerWindowTest {
         }
         assertThat(sent / 120).isGreaterThanOrEqualTo(15);
     }
+
+    /** The first request of a producer that keeps up has what accumulated while it waited. */
+    @ParameterizedTest
+    @CsvSource({
+        "5, 64, 64, true",
+        "5, 640, 16, false",
+        "4, 64, 64, false",
+        "9, 64, 64, false",
+        "5, 2, 2, false",
+        "1, 100, 100, true",
+        "1, 3, 3, false"
+    })
+    void batchesAreFullIfAProducerHasItsMaximumInFlight(
+            int inFlight, int firstRecords, int otherRecords, boolean isFull) {
+        for (int lingerMs : new int[] {0, 250}) {
+            ProducerWindow window = new ProducerWindow(0);
+            int full = 0;
+            for (long round = 0; round < 100; round++) {
+                for (int i = 0; i < inFlight; i++) {
+                    int records = i == 0 ? firstRecords : otherRecords;
+                    window.sent(round * 250 * MS, records, records * 1_000L, lingerMs);
+                    full += window.hasFullBatches() ? 1 : 0;
+                }
+                for (int i = 0; i < inFlight; i++) {
+                    int records = i == 0 ? firstRecords : otherRecords;
+                    window.responded((round + 1) * 250 * MS, records, records * 1_000L);
+                }
+            }
+            assertThat(full > 80 * inFlight)
+                    .as("with a linger of %d ms", lingerMs)
+                    .isEqualTo(isFull);
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestWatch;
 import io.freshet.protocol.ResponseMemory;
+import io.freshet.protocol.WriteKind;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -135,6 +136,11 @@ public abstract class DelegatingRequest implements KafkaRequest {
     @Override
     public void markAsBulk(int maxFrameBytes) {
         delegate.markAsBulk(maxFrameBytes);
+    }
+
+    @Override
+    public void writes(WriteKind kind) {
+        delegate.writes(kind);
     }
 
     @Override

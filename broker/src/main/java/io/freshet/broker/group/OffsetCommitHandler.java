@@ -69,6 +69,7 @@ final class OffsetCommitHandler implements RequestHandler {
                 request,
                 commits.track(
                         request,
+                        known,
                         coordinator.partitionFor(body.groupId()),
                         () -> coordinator.commitOffsets(CallContext.of(request), known, BufferSupplier.NO_CACHING)),
                 committed -> response.merge(committed).build());

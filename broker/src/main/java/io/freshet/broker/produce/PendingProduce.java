@@ -108,7 +108,7 @@ final class PendingProduce {
     /** Called after all slots are created. Returns whether the response is complete; if not, {@code deadline} bounds the wait. */
     boolean seal(long deadline) {
         deadlineNanos = deadline;
-        waiting.signal(request.connectionId());
+        waiting.signal(request);
         filled();
         return responded.get();
     }

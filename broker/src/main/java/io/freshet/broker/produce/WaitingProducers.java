@@ -2,6 +2,8 @@
 package io.freshet.broker.produce;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.WriteKind;
 import io.freshet.storage.StreamLog;
 import io.freshet.wal.ProducerWindow;
 import io.freshet.wal.Urgency;
@@ -12,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports to the WALs which produce requests their clients wait for. Thread-safe. */
+/** Reports to the WALs which produce requests their clients wait for, and to the connections why. Thread-safe. */
 final class WaitingProducers {
     /** A transaction that has added no partition for this long is treated like any other stream of records. */
     private static final long SHORT_TRANSACTION_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -25,12 +27,17 @@ final class WaitingProducers {
     private final Map<String, Connection> connections = new ConcurrentHashMap<>();
 
     private static final class Connection {
-        final ProducerWindow window;
+        final ProducerWindow lingering;
+
+        /** Separate, because a response from a WAL that does not linger says nothing about the window that fills one that does. */
+        final ProducerWindow immediate;
+
         volatile long usedAtNs;
         volatile long awaitedUntilNs;
 
         Connection(long nowNs, int brokers) {
-            window = new ProducerWindow(nowNs, brokers);
+            lingering = new ProducerWindow(nowNs, brokers);
+            immediate = new ProducerWindow(nowNs, brokers);
             usedAtNs = nowNs;
             awaitedUntilNs = nowNs;
         }
@@ -54,36 +61,39 @@ final class WaitingProducers {
         private final Map<String, StreamLog> byLane = new HashMap<>(2);
         private long records;
         private long bytes;
+        private int batches;
         private int lingerMs;
         private boolean extendsTransaction;
         private @Nullable ProducerWindow window;
 
         /** @param isFirstOfTransaction whether the batch begins a transaction in its partition */
         void appended(StreamLog stream, long batchRecords, int batchBytes, boolean isFirstOfTransaction) {
+            records += batchRecords;
+            bytes += batchBytes;
+            batches++;
             int avoidableMs = stream.avoidableLingerMs();
             if (avoidableMs > 0) {
                 byLane.putIfAbsent(stream.lane(), stream);
                 lingerMs = Math.max(lingerMs, avoidableMs);
-                records += batchRecords;
-                bytes += batchBytes;
                 extendsTransaction |= isFirstOfTransaction;
             }
         }
 
         /** Called after the last append, so that an expedited slot does not end within the request. */
-        void signal(String connectionId) {
-            if (byLane.isEmpty()) {
+        void signal(KafkaRequest request) {
+            if (batches == 0) {
                 return;
             }
             long nowNs = clock.nanoTime();
-            Connection connection =
-                    connections.computeIfAbsent(connectionId, id -> new Connection(nowNs, brokers.getAsInt()));
+            Connection connection = connections.computeIfAbsent(
+                    request.connectionId(), id -> new Connection(nowNs, brokers.getAsInt()));
             connection.usedAtNs = nowNs;
             if (extendsTransaction) {
                 connection.awaitedUntilNs = nowNs + SHORT_TRANSACTION_NS;
             }
-            window = connection.window;
+            window = lingerMs > 0 ? connection.lingering : connection.immediate;
             Urgency urgency = window.sent(nowNs, records, bytes, lingerMs);
+            request.writes(WriteKind.ofRecords(records, bytes, batches, window.hasFullBatches()));
             for (StreamLog stream : byLane.values()) {
                 stream.expedite(connection.awaitedUntilNs - nowNs > 0 ? Urgency.AWAITED : urgency);
             }

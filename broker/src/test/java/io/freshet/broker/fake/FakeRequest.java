@@ -3,6 +3,7 @@ package io.freshet.broker.fake;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.WriteKind;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class FakeRequest implements KafkaRequest {
     private final CompletableFuture<String> disconnected = new CompletableFuture<>();
     private final List<CompletableFuture<?>> effects = new CopyOnWriteArrayList<>();
 
+    private final List<WriteKind> writes = new CopyOnWriteArrayList<>();
     private final KafkaPrincipal principal;
 
     public FakeRequest(AbstractRequest request) {
@@ -51,6 +53,15 @@ public final class FakeRequest implements KafkaRequest {
         this.principal = principal;
         this.header = new RequestHeader(request.apiKey(), request.version(), clientId, 1);
         this.body = AbstractRequest.parseRequest(request.apiKey(), request.version(), request.serialize()).request;
+    }
+
+    @Override
+    public void writes(WriteKind kind) {
+        writes.add(kind);
+    }
+
+    public List<WriteKind> writes() {
+        return writes;
     }
 
     /** For a request that completed without a response, the future that later requests on its connection wait for. */

@@ -4,10 +4,14 @@ package io.freshet.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.fake.FakeRequest;
+import io.freshet.protocol.WriteKind;
 import io.freshet.wal.Urgency;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,7 +28,7 @@ class WaitingCommitsTest {
         int expedited = 0;
         for (int i = 0; i < 100; i++) {
             CompletableFuture<Void> durable = new CompletableFuture<>();
-            commits.track(request, OFFSETS.partition(), () -> durable);
+            commits.track(request, commit(0, i), OFFSETS.partition(), () -> durable);
             boolean isExpedited = commits.urgency(OFFSETS) != Urgency.NONE;
             expedited += isExpedited ? 1 : 0;
             nowMs += isExpedited ? 40 : 250;
@@ -35,5 +39,23 @@ class WaitingCommitsTest {
         assertThat(commits.urgency(OFFSETS))
                 .as("other writes of the coordinator")
                 .isEqualTo(Urgency.AWAITED);
+    }
+
+    @Test
+    void onlyCommitsThatAdvanceByOneOffsetAreReported() {
+        for (var commit :
+                List.of(commit(0, 5), commit(1, 6), commit(0, 6), commit(1, 7), commit(0, 6), commit(0, 60))) {
+            commits.track(request, commit, OFFSETS.partition(), () -> CompletableFuture.completedFuture(null));
+        }
+        assertThat(request.writes()).containsExactly(WriteKind.ONE_OFFSET, WriteKind.ONE_OFFSET);
+    }
+
+    private static OffsetCommitRequestData commit(int partition, long offset) {
+        var committed = new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset);
+        return new OffsetCommitRequestData()
+                .setTopics(List.of(
+                        new OffsetCommitRequestData.OffsetCommitRequestTopic().setPartitions(List.of(committed))));
     }
 }

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,11 +36,6 @@ import org.slf4j.LoggerFactory;
 final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
-    /** How long an unread response may hold heap that other requests are waiting for. */
-    private static final long UNREAD_RESPONSE_MS = 30_000;
-
-    private static final long UNREAD_CHECK_MS = 500;
-
     private final ServerParts parts;
     private final Channel channel;
     private final FrameReader reader;
@@ -48,7 +44,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final String id;
     private final @Nullable SaslAuthenticator authenticator;
     private final RequestOrder order;
-    private final WriteWaits waits = new WriteWaits();
+    private final WaitTotals waits = new WaitTotals();
     private int unsentResponses;
     private int unsentFetches;
     private int pauses;
@@ -62,7 +58,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private long lastActivityNanos;
     private @Nullable Future<?> idleCheck;
     private @Nullable Future<?> authenticationCheck;
-    private @Nullable Future<?> blockedCheck;
+    private int unsentWithHeap;
+    private volatile OptionalLong heapBlockedSinceNanos = OptionalLong.empty();
 
     /** @param authenticator how the client logs in; null if it need not */
     KafkaConnection(
@@ -129,7 +126,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         reader.offer((ByteBuf) message);
-        readRequests();
+        TaskBatch.collect(this::readRequests);
     }
 
     @Override
@@ -160,7 +157,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         reader.close();
         admission.close();
         order.close(parts.abandoned());
-        watchBlockedRequest();
         if (authenticationCheck != null) {
             authenticationCheck.cancel(false);
         }
@@ -230,12 +226,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the connection, which frees its unsent responses. Any thread. */
-    void evictResponses() {
+    void evictResponses(String reason) {
         execute(() -> {
             if (!closed) {
-                reject(
-                        "stalled",
-                        "the client is not reading its responses, and other clients need their memory. A consumer reconnects and fetches the records again. To avoid that, give the broker more memory, or lower the consumer's fetch.max.bytes");
+                reject("stalled", reason);
             }
         });
     }
@@ -355,7 +349,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } finally {
             reading = false;
         }
-        watchBlockedRequest();
+        watchHeap();
         if (hasInputEnded) {
             if (mayRead() && !reader.isWaitingForMemory()) {
                 close(); // every complete request has started
@@ -406,7 +400,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             if (request.body() instanceof ApiVersionsRequest versions && versions.hasUnsupportedRequestVersion()) {
                 request.respond(versions.getErrorResponse(0, Errors.UNSUPPORTED_VERSION.exception()));
             } else if (authenticator == null || !authenticator.takes(request, this)) {
-                request.writeKind = waits.classify(request.body());
+                request.writeKind = waits.began(request.body());
                 dispatch(request);
             }
             request.handledNanos = parts.clock().nanoTime();
@@ -520,7 +514,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         List<ByteBuf> buffers = request.takeOutgoing();
         long writtenNanos = parts.clock().nanoTime();
         if (request.writeKind != null) {
-            waits.completed(
+            waits.add(
                     request.writeKind,
                     writtenNanos - request.beganNanos,
                     order.pendingCount() + 1,
@@ -558,41 +552,28 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         });
         channel.write(buffers.get(last), done);
         if (request.holdsHeap()) {
-            Future<?> check = closeIfUnread();
-            done.addListener(future -> check.cancel(false));
+            unsentWithHeap++;
+            done.addListener(future -> {
+                unsentWithHeap--;
+                heapBlockedSinceNanos = OptionalLong.empty();
+                watchHeap();
+            });
+            watchHeap();
         }
-    }
-
-    /** Until the result is canceled, closes the connection if it has held heap for too long and other requests need it. */
-    private Future<?> closeIfUnread() {
-        long sinceNanos = parts.clock().nanoTime();
-        return channel.eventLoop()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            long unreadMs =
-                                    TimeUnit.NANOSECONDS.toMillis(parts.clock().nanoTime() - sinceNanos);
-                            if (!closed
-                                    && unreadMs >= UNREAD_RESPONSE_MS
-                                    && parts.heap().budget().waitingCount() > 0) {
-                                reject(
-                                        "stalled",
-                                        "the client is not reading its responses while other requests are waiting for memory");
-                            }
-                        },
-                        UNREAD_CHECK_MS,
-                        UNREAD_CHECK_MS,
-                        TimeUnit.MILLISECONDS);
     }
 
     /** A request that cannot begin because earlier responses are unread holds its heap too. */
-    private void watchBlockedRequest() {
-        boolean isBlocked = !closed && !channel.isWritable() && (admission.isBusy() || order.nextHoldsHeap());
-        if (isBlocked && blockedCheck == null) {
-            blockedCheck = closeIfUnread();
-        } else if (!isBlocked && blockedCheck != null) {
-            blockedCheck.cancel(false);
-            blockedCheck = null;
+    private void watchHeap() {
+        boolean isBlocked =
+                unsentWithHeap > 0 || (!channel.isWritable() && (admission.isBusy() || order.nextHoldsHeap()));
+        if (isBlocked != heapBlockedSinceNanos.isPresent()) {
+            heapBlockedSinceNanos = isBlocked ? OptionalLong.of(parts.clock().nanoTime()) : OptionalLong.empty();
         }
+    }
+
+    /** Since when an unread response has kept a request's heap from being freed. Any thread. */
+    OptionalLong heapBlockedSinceNanos() {
+        return heapBlockedSinceNanos;
     }
 
     private void recordDone(PendingRequest request, long writtenNanos) {

@@ -34,6 +34,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
@@ -75,6 +76,12 @@ public final class NettyKafkaServer implements KafkaServer {
     private static final long BULK_MEMORY_BYTES = 32 << 20;
     private static final int MAX_ON_PROBATION = 256;
 
+    /**
+     * What a socket accepts beyond the bytes in flight. Otherwise the kernel queues megabytes for each consumer, in pages that have left
+     * the processor's cache when they are sent.
+     */
+    private static final long MAX_UNSENT_BYTES = 64 << 10;
+
     /** Netty's usual sizes, but up to 256 KiB: a busy producer needs fewer system calls. */
     private static final RecvByteBufAllocator TLS_READS = new AdaptiveRecvByteBufAllocator(64, 2048, 256 << 10);
 
@@ -107,8 +114,7 @@ public final class NettyKafkaServer implements KafkaServer {
         this.stallChecks = List.of(
                 checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.memory(), parts.clock())),
                 checks.scheduleRepeatedly(StalledFrames.CHECK_MS, new StalledFrames(parts.bulkMemory(), parts.clock())),
-                checks.scheduleRepeatedly(
-                        StalledResponses.CHECK_MS, new StalledResponses(parts.responses(), connections)));
+                checks.scheduleRepeatedly(StalledResponses.CHECK_MS, new StalledResponses(parts, connections)));
         parts.metrics().measure(parts.responses());
         parts.metrics()
                 .measureQueue(() -> connections.stream()
@@ -302,6 +308,9 @@ public final class NettyKafkaServer implements KafkaServer {
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(sockets.writeHighWaterBytes() / 2, sockets.writeHighWaterBytes()))
                 .childHandler(new Initializer(listener, null));
+        if (epoll) {
+            bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MAX_UNSENT_BYTES);
+        }
         if (sockets.sendBufferBytes() > 0) {
             bootstrap.childOption(ChannelOption.SO_SNDBUF, sockets.sendBufferBytes());
         }

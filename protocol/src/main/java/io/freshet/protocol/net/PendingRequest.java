@@ -4,6 +4,7 @@ package io.freshet.protocol.net;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.ResponseMemory;
+import io.freshet.protocol.WriteKind;
 import io.netty.buffer.ByteBuf;
 import java.lang.ref.Cleaner;
 import java.net.InetAddress;
@@ -48,7 +49,8 @@ final class PendingRequest implements KafkaRequest {
     long handledNanos;
     long respondedNanos;
 
-    WriteWaits.@Nullable Kind writeKind;
+    @Nullable
+    WriteKind writeKind;
 
     /** Set on the event loop when the response is ready; empty for a request without a response. */
     @Nullable
@@ -90,6 +92,11 @@ final class PendingRequest implements KafkaRequest {
 
     boolean isFetch() {
         return body instanceof FetchRequest;
+    }
+
+    @Override
+    public void writes(WriteKind kind) {
+        connection.execute(() -> writeKind = writeKind == null ? kind : writeKind.and(kind));
     }
 
     /** Whether the request counts against the heap budget. */

@@ -235,6 +235,9 @@ public final class ProduceRelay implements RequestHandler {
         path.inFlight.incrementAndGet();
         CompletableFuture<ByteBuffer> result = relay.send(path.connection, ownerId, message, allEnded)
                 .whenComplete((bytes, error) -> path.inFlight.decrementAndGet());
+        if (data.acks() != 0) {
+            request.writes(path.connection.kindOf(message, ProducePart.of(data).size()));
+        }
         message.release();
         CompletableFuture<ByteBuffer> awaited = result.copy();
         path.awaited.add(awaited);

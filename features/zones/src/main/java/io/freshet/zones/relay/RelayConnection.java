@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.zones.relay;
 
+import io.freshet.protocol.WriteKind;
 import io.freshet.wal.ProducerWindow;
 import io.freshet.wal.Urgency;
 import java.util.Objects;
@@ -35,6 +36,12 @@ public final class RelayConnection {
         inFlight++;
         return window.sent(nowNs, message.recordCount(), message.recordBytes(), lingerMs) != Urgency.NONE
                 && inFlight == 1;
+    }
+
+    /** What the client waits for with the message that was sent last. */
+    synchronized WriteKind kindOf(RelayMessage message, int batches) {
+        return WriteKind.ofRecords(
+                message.recordCount(), message.recordBytes(), batches, window != null && window.hasFullBatches());
     }
 
     synchronized void finished(long nowNs, RelayMessage message) {
