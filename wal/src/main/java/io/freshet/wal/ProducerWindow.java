@@ -40,6 +40,7 @@ public final class ProducerWindow {
     private double lastRound;
     private int fullRounds;
     private long lastRequestRecords;
+    private long lastRequestBytes;
     private boolean hasFullBatches;
 
     /** The consecutive full rounds that are required. It grows whenever a faster response has not raised the throughput. */
@@ -58,18 +59,23 @@ public final class ProducerWindow {
     /** @param lingerMs how long the request can be delayed for batching */
     public synchronized Urgency sent(long nowNs, long requestRecords, long requestBytes, int lingerMs) {
         Urgency urgency = add(nowNs, requestRecords, requestBytes, lingerMs);
-        if (!hasPipelined) {
-            // Only a WAL that lingers can test whether a faster response raises the throughput.
-            hasFullBatches = (requestRecords >= MIN_COUNT_LIMIT && requestRecords == lastRequestRecords)
-                    || (lingerMs > 0
-                            && urgency != Urgency.NONE
-                            && requestBytes >= LARGE_REQUEST_BYTES
-                            && requestRecords > 1);
-        } else if (requests >= MAX_REQUESTS) {
+        if (requests >= MAX_REQUESTS) {
             hasFullBatches = hasBacklog(requestBytes);
+        } else if (lastRoundRequests == 1) {
+            hasFullBatches = requests == 1 && isAtLimit(requestRecords, requestBytes, urgency, lingerMs);
         }
         lastRequestRecords = requestRecords;
+        lastRequestBytes = requestBytes;
         return urgency;
+    }
+
+    /** For a producer with one request in flight. Only a WAL that lingers can test whether faster responses raise its throughput. */
+    private boolean isAtLimit(long requestRecords, long requestBytes, Urgency urgency, int lingerMs) {
+        boolean hasSameCount = requestRecords >= MIN_COUNT_LIMIT && requestRecords == lastRequestRecords;
+        boolean isLarge = requestRecords > 1 && requestBytes >= LARGE_REQUEST_BYTES;
+        return lingerMs > 0
+                ? urgency != Urgency.NONE && (hasSameCount || isLarge)
+                : hasSameCount || (isLarge && Math.abs(requestBytes - lastRequestBytes) < requestBytes / 16);
     }
 
     /** Whether the size of its batches limited the producer when it last had its maximum of requests in flight. */
@@ -139,7 +145,7 @@ public final class ProducerWindow {
         }
         windowRecords = Math.max(records, isSlow ? (windowRecords + records) / 2 : windowRecords);
         windowBytes = Math.max(bytes, isSlow ? (windowBytes + bytes) / 2 : windowBytes);
-        hasFullBatches &= !hasPipelined || requests == MAX_REQUESTS;
+        hasFullBatches &= requests == 1 || requests == MAX_REQUESTS;
         lastRoundRequests = requests;
         isMeasured |= isSlow;
     }

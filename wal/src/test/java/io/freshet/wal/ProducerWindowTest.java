@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerWindowTest {
     private static final long MS = 1_000_000;
@@ -66,5 +67,25 @@ class ProducerWindowTest {
                     .as("with a linger of %d ms", lingerMs)
                     .isEqualTo(isFull);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 250})
+    void oneFullBatchAtATimeIsDetectedAfterRequestsHaveOverlapped(int lingerMs) {
+        ProducerWindow window = new ProducerWindow(0);
+        window.sent(0, 1, 100, lingerMs);
+        window.sent(0, 1, 100, lingerMs);
+        window.responded(MS, 1, 100);
+        window.responded(MS, 1, 100);
+        Random random = new Random(1);
+        int full = 0;
+        for (long round = 1; round <= 100; round++) {
+            int records = 50 + random.nextInt(50);
+            int bytes = 16_384 - random.nextInt(400);
+            window.sent(round * 250 * MS, records, bytes, lingerMs);
+            full += window.hasFullBatches() ? 1 : 0;
+            window.responded((round + 1) * 250 * MS, records, bytes);
+        }
+        assertThat(full).isGreaterThan(90);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.api.InternalCall;
 import io.freshet.broker.api.Permissions;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.coordinator.CoordinatorElections;
@@ -12,14 +13,22 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -228,8 +237,24 @@ public final class GroupCoordination implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        awaitImageUpdates();
         service.shutdown();
         Threads.stop(metadataThread, STOP_TIMEOUT);
         Threads.stop(loaderThread, STOP_TIMEOUT);
+    }
+
+    /** The runtime logs an error for each partition whose update is still queued at its shutdown. A listing queues behind all of them. */
+    private void awaitImageUpdates() {
+        try {
+            CompletableFuture.completedFuture(new ListGroupsRequestData().setStatesFilter(List.of("Dead")))
+                    .thenComposeAsync(
+                            request -> service.listGroups(new InternalCall(ApiKeys.LIST_GROUPS), request),
+                            metadataThread)
+                    .get(1, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            LOG.debug("Shutting down the group coordinator with pending events", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 enum ClientLibrary {
     JAVA(
             "apache-kafka-java",
-            "Set `batch.size=262144`, and `buffer.memory` to at least 1 MiB per partition",
+            "Set `batch.size=262144`, and `buffer.memory` to at least 1 MiB per partition. If it calls `flush()`, do so less often",
             "Pass a callback to `send()` instead of calling `get()` or `flush()` after each record",
             "Call `commitSync()` once per `poll()`, with `max.poll.records=500`"),
     LIBRDKAFKA(
             "rdkafka|confluent-kafka",
-            "Set `batch.size=1000000`, `batch.num.messages=10000` and `linger.ms=100`",
+            "Set `batch.size=1000000`, `batch.num.messages=10000` and `linger.ms=100`. If it calls `flush()`, do so less often",
             "Use delivery reports instead of calling `flush()` after each record",
             "Set `enable.auto.commit=true` and `enable.auto.offset.store=false`, and store each offset instead of committing it"),
     SARAMA(
@@ -33,12 +33,12 @@ enum ClientLibrary {
             "Set `autoCommit: true` without `autoCommitThreshold`, and do not call `commitOffsets()`"),
     AIOKAFKA(
             "aiokafka",
-            "Set `max_batch_size=262144`",
+            "Set `max_batch_size=262144`. If it awaits its sends, do so less often",
             "Use `send()` instead of `send_and_wait()`, and await the results later",
             "Call `commit()` once per `getmany()`"),
     UNKNOWN(
             "",
-            "Raise the producer's batch size (`Writer.BatchSize` with a short `Writer.BatchTimeout` in kafka-go, `max_batch_size` in aiokafka)",
+            "Raise the producer's batch size (`Writer.BatchSize` with a short `Writer.BatchTimeout` in kafka-go, `max_batch_size` in aiokafka), and send more records between waits",
             "Send asynchronously, or send many records in each call",
             "Commit at an interval (`ReaderConfig.CommitInterval` in kafka-go), or once for many records");
 

@@ -40,7 +40,7 @@ class ClientLimitTest {
     @Test
     void theAdviceUsesTheSpellingOfTheLibrary() {
         Waits full = new Waits(0.95, 0, 0, 0, 0, true, 0, 0, "");
-        assertThat(advice("apache-kafka-java", "sarama", full)).contains("buffer.memory");
+        assertThat(advice("apache-kafka-java", "sarama", full)).contains("buffer.memory", "flush()");
         assertThat(advice("confluent-kafka-go", "a", full)).contains("batch.num.messages");
         assertThat(advice("unknown", "aiokafka-producer-1", full)).contains("max_batch_size=");
         assertThat(advice("unknown", "", full)).contains("Raise the producer's batch size");
