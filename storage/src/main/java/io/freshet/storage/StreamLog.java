@@ -23,6 +23,11 @@ public interface StreamLog {
     /** First offset that may be read. */
     long startOffset();
 
+    /** Reads the quorum's start offset. It is above {@link #startOffset()} if a trim has been committed without a response. */
+    default long committedStartOffset() {
+        return startOffset();
+    }
+
     /** End of what the quorum has committed as objects; everything from here to {@link #durableEndOffset()} is in the WAL. */
     long committedEndOffset();
 

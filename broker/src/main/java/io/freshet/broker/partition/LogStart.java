@@ -47,10 +47,14 @@ final class LogStart {
     private volatile long deletedAtNanos;
     private volatile boolean isRoutine;
     private volatile long warnedMarkUntilMs;
-    private volatile View view = new View(UndoState.NONE, null, false);
+    private volatile View view = new View(UndoState.NONE, null, false, 0);
 
-    /** What one state means for this partition, so that requests need no lookups. */
-    private record View(UndoState state, @Nullable KeptRecords kept, boolean isClosing) {}
+    /**
+     * What one state means for this partition, so that requests need no lookups.
+     *
+     * @param trimmedOffset the quorum removes {@code kept} after a trim, whose response the stream may not have received
+     */
+    private record View(UndoState state, @Nullable KeptRecords kept, boolean isClosing, long trimmedOffset) {}
 
     LogStart(Partition partition, StreamLog stream, UndoAccess undo, Clock clock) {
         this.clock = clock;
@@ -67,20 +71,22 @@ final class LogStart {
         View known = view;
         if (known.state != state) {
             Uuid topicId = partition.id().topicId();
+            KeptRecords kept = state.get(KeptRecords.class, stream.streamId()).orElse(null);
             known = new View(
                     state,
-                    state.get(KeptRecords.class, stream.streamId()).orElse(null),
+                    kept,
                     state.get(UndoEntry.Closing.class, topicId).isPresent()
-                            || state.get(DeletedTopic.class, topicId).isPresent());
+                            || state.get(DeletedTopic.class, topicId).isPresent(),
+                    known.kept != null && kept == null ? stream.committedStartOffset() : known.trimmedOffset);
             view = known;
         }
         return known;
     }
 
     long offset() {
-        KeptRecords kept = view().kept;
-        return Math.max(
-                stream.startOffset(), kept == null ? 0 : Math.min(kept.last().endOffset(), stream.endOffset()));
+        View known = view();
+        long keptOffset = known.kept == null ? 0 : Math.min(known.kept.last().endOffset(), stream.endOffset());
+        return Math.max(stream.startOffset(), Math.max(known.trimmedOffset, keptOffset));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ManifestSummary;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.StreamState;
 import io.freshet.storage.CachedRange;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.StoredRange;
@@ -85,6 +86,11 @@ final class OpenStream implements StreamLog {
     @Override
     public long startOffset() {
         return tail.startOffset();
+    }
+
+    @Override
+    public long committedStartOffset() {
+        return parts.metadata().stream(streamId()).map(StreamState::startOffset).orElse(0L);
     }
 
     @Override
