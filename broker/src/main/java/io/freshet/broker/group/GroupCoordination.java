@@ -10,6 +10,7 @@ import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.time.Duration;
@@ -17,11 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
@@ -237,24 +234,16 @@ public final class GroupCoordination implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        awaitImageUpdates();
+        Waiting.forAMoment(Duration.ofSeconds(1), afterImageUpdates());
         service.shutdown();
         Threads.stop(metadataThread, STOP_TIMEOUT);
         Threads.stop(loaderThread, STOP_TIMEOUT);
     }
 
     /** The runtime logs an error for each partition whose update is still queued at its shutdown. A listing queues behind all of them. */
-    private void awaitImageUpdates() {
-        try {
-            CompletableFuture.completedFuture(new ListGroupsRequestData().setStatesFilter(List.of("Dead")))
-                    .thenComposeAsync(
-                            request -> service.listGroups(new InternalCall(ApiKeys.LIST_GROUPS), request),
-                            metadataThread)
-                    .get(1, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            LOG.debug("Shutting down the group coordinator with pending events", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    private CompletableFuture<?> afterImageUpdates() {
+        return CompletableFuture.completedFuture(new ListGroupsRequestData().setStatesFilter(List.of("Dead")))
+                .thenComposeAsync(
+                        request -> service.listGroups(new InternalCall(ApiKeys.LIST_GROUPS), request), metadataThread);
     }
 }
