@@ -8,7 +8,7 @@
 #   SECONDS_EACH  nominal duration of one producer run, which sets its number of records (6)
 #   CATCHUP_MIB   data that the replay reads (3072)
 #   MOVE_GIB      size of the topic of which half is moved; 0 omits the move (2)
-#   KILLS         failures of each kind (3)
+#   KILLS         failures of each kind (2)
 #   NO_BUILD      if set, reuses the compiled benchmark classes
 #   WORK          data directory with room for 30 GiB, deleted first (tests/target/headline)
 set -euo pipefail
@@ -30,5 +30,5 @@ unset KAFKA_HEAP_OPTS KAFKA_OPTS KAFKA_JVM_PERFORMANCE_OPTS # the figures are fo
 exec "$JAVA" -Xmx512m -Xmn32m -XX:MaxDirectMemorySize=11g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
   -cp "$root/tests/target/classes:$(cat "$root/tests/target/headline.cp")" -Dlog4j2.configurationFile="$root/tests/check-log4j2.properties" \
   io.freshet.tests.bench.HeadlineBench "$FRESHET_DIST" "$root/tests/bench/kafka/target/lib" "$work" \
-  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-3}" "${SERVERS:-kafka,replicated,s3}" "${PARTS:-cluster}" \
+  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-3072}" "${MOVE_GIB:-2}" "${KILLS:-2}" "${SERVERS:-kafka,replicated,s3}" "${PARTS:-cluster}" \
   "${LOADS:-latency,fresh,default16,large,default1,replay,deletion}"
