@@ -2,11 +2,11 @@
 # Runs Maven without an installation: the first run downloads it into ~/.m2/wrapper. MVNW_REPOURL selects a Maven repository as the
 # source, instead of Apache's release archive. Apache's own wrapper script cannot verify the download on a system without unzip.
 set -euo pipefail
-version=3.9.11
-sha256=4b7195b6a4f5c81af4c0212677a32ee8143643401bc6e1e8412e6b06ea82beac
+version=3.10.3
+sha256=b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1
 
 fail() {
-  echo "mvnw: $1; install Maven 3.8 or newer, or set MVNW_REPOURL to the URL of a Maven repository" >&2
+  echo "mvnw: $1; install Maven 3.10 or newer, or set MVNW_REPOURL to the URL of a Maven repository" >&2
   exit 1
 }
 

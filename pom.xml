@@ -53,69 +53,71 @@
     <!-- The version of Freshet. tests/deploy/chart.sh checks that the Helm chart's Chart.yaml has the same. -->
     <revision>0.6.0-SNAPSHOT</revision>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries: one place for every version; why each is here stands in DEPENDENCIES.md. -->
     <kafka.version>4.4.0</kafka.version>
-    <kafka.tools.version>4.3.1</kafka.tools.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <awssdk.version>2.56.0</awssdk.version>
-    <google.auth.version>1.48.0</google.auth.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <!-- The newest for which kms is published too. -->
+    <awssdk.version>2.59.7</awssdk.version>
+    <google.auth.version>1.61.0</google.auth.version>
     <guava.version>33.8.0-jre</guava.version>
-    <httpclient.version>5.6.4</httpclient.version>
-    <azure.identity.version>1.18.4</azure.identity.version>
+    <httpclient.version>5.7</httpclient.version>
+    <!-- The one that httpclient5 needs. The AWS SDK would bring an older one. -->
+    <httpcore.version>5.5.1</httpcore.version>
+    <azure.identity.version>1.19.1</azure.identity.version>
     <msk.iam.version>2.4.0</msk.iam.version>
-    <micrometer.version>1.17.1</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The one that Micrometer brings. -->
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <yammer.metrics.version>2.2.0</yammer.metrics.version>
-    <jctools.version>4.0.5</jctools.version>
-    <rocksdb.version>9.8.4</rocksdb.version>
-    <caffeine.version>3.2.2</caffeine.version>
+    <jctools.version>4.0.7</jctools.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <iceberg.version>1.12.0</iceberg.version>
     <!-- From 1.18, files with floating-point columns have a column order that some engines cannot read. See ColumnOrderTest. -->
     <parquet.version>1.17.1</parquet.version>
     <parquet.jackson.version>1.18.2</parquet.jackson.version>
-    <hadoop.version>3.4.3</hadoop.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <hadoop.version>3.5.0</hadoop.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <lz4.version>1.14.1</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
-    <zstd.version>1.6.0-1</zstd.version>
-    <reactor.version>3.9.0</reactor.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <reactor.version>3.9.1</reactor.version>
     <wire.version>7.2.2</wire.version>
-    <jackson.version>2.21.7</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <jmh.version>1.37</jmh.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Build tools -->
-    <jdk.range>[17,)</jdk.range>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <jdk.range>[25,)</jdk.range>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
-    <surefire.version>3.6.1</surefire.version>
-    <enforcer.version>3.7.0</enforcer.version>
-    <assembly.version>3.7.1</assembly.version>
-    <jar.plugin.version>3.4.2</jar.plugin.version>
-    <resources.plugin.version>3.3.1</resources.plugin.version>
-    <dependency.plugin.version>3.8.1</dependency.plugin.version>
-    <cyclonedx.version>2.9.1</cyclonedx.version>
+    <surefire.version>3.7.0</surefire.version>
+    <enforcer.version>3.8.0</enforcer.version>
+    <assembly.version>3.8.0</assembly.version>
+    <jar.plugin.version>3.5.1</jar.plugin.version>
+    <resources.plugin.version>3.5.0</resources.plugin.version>
+    <dependency.plugin.version>3.11.0</dependency.plugin.version>
+    <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Only bin/release runs CycloneDX, for the two modules that collect the distribution's jars. -->
     <cyclonedx.skip>true</cyclonedx.skip>
 
@@ -129,8 +131,8 @@
     <test.leak.level>paranoid</test.leak.level>
     <!-- A leak report shows the allocation and this many accesses. Recording an access costs a stack trace. -->
     <test.leak.records>0</test.leak.records>
-    <test.jdk.args/>
-    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=${test.leak.level} -Dio.netty.leakDetection.targetRecords=${test.leak.records} -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED ${test.jdk.args}</test.jvm.args>
+    <!-- Tests access memory as the server does with the options of bin/freshet-env.sh. -->
+    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=${test.leak.level} -Dio.netty.leakDetection.targetRecords=${test.leak.records} -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -201,7 +203,8 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-transaction-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version></dependency>
 
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <!-- The AWS SDK, Jackson and SLF4J that it needs are already dependencies of the broker. -->
@@ -306,9 +309,9 @@
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
         <exclusions><exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>4.35.0</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>4.37.1</version></dependency>
       <dependency>
-        <groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.63.2</version>
+        <groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version>
         <!-- Only its .proto files are read. -->
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
@@ -334,11 +337,11 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.hadoop.thirdparty</groupId><artifactId>hadoop-shaded-guava</artifactId><version>1.4.0</version>
+        <groupId>org.apache.hadoop.thirdparty</groupId><artifactId>hadoop-shaded-guava</artifactId><version>1.6.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-collections4</artifactId><version>4.4</version></dependency>
-      <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId><version>7.2.1</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-collections4</artifactId><version>4.6.0</version></dependency>
+      <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId><version>7.4.0</version></dependency>
 
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
@@ -391,10 +394,10 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>${jar.plugin.version}</version>
           <configuration>
@@ -414,7 +417,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>${compiler.plugin.version}</version>
           <configuration>
-            <release>17</release>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -483,8 +485,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>${jdk.range}</version><message>Freshet builds with JDK 17 or newer, and with -Dstrict only with JDK 17.</message></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version><message>Freshet builds with Maven 3.8 or newer.</message></requireMavenVersion>
+                <requireJavaVersion><version>${jdk.range}</version><message>Freshet builds with JDK 25 or newer, and with -Dstrict only with JDK 25.</message></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version><message>Freshet builds with Maven 3.10 or newer.</message></requireMavenVersion>
                 <bannedDependencies>
                   <excludes>
                     <exclude>org.slf4j:slf4j-log4j12</exclude>
@@ -501,7 +503,7 @@
       </plugin>
       <!-- Maven 3 would install POMs in which the revision is unresolved. -->
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -533,7 +535,7 @@
       <activation><property><name>strict</name></property></activation>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-        <jdk.range>[17,18)</jdk.range>
+        <jdk.range>[25,26)</jdk.range>
       </properties>
       <build>
         <plugins>
@@ -556,10 +558,10 @@
         </plugins>
       </build>
     </profile>
-    <!-- The format check, Error Prone and NullAway depend on the compiler's internals, so they run only on JDK 17. -Dquick skips them. -->
+    <!-- The format check, Error Prone and NullAway depend on the compiler's internals, so they run only on JDK 25. -Dquick skips them. -->
     <profile>
       <id>checks</id>
-      <activation><jdk>17</jdk><property><name>!quick</name></property></activation>
+      <activation><jdk>25</jdk><property><name>!quick</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -585,12 +587,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Tests access memory as the server does with the options of bin/freshet-env.sh. -->
-    <profile>
-      <id>native-access</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties><test.jdk.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdk.args></properties>
     </profile>
     <!-- Adds the slow tier: the remaining system tests, random simulation seeds and a sample of Kafka's tests. -->
     <profile>
@@ -626,7 +622,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
+            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
             <configuration><propertyName>jacoco.agent</propertyName></configuration>
             <executions>
               <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>

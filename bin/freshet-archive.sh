@@ -1,5 +1,5 @@
-# Finds and creates the class archive, which shortens the startup: a class data sharing archive, or from JDK 25 an ahead-of-time
-# cache. The functions need the variables that freshet_server_jvm sets.
+# Finds and creates the class archive, which shortens the startup. It is the JDK's ahead-of-time cache.
+# The functions need the variables that freshet_server_jvm sets.
 
 # Succeeds if the paths $@ exist, and only root and this user can change them. A sticky directory protects its entries.
 freshet_is_trusted() {
@@ -40,7 +40,7 @@ freshet_locate_archive() {
 # Succeeds if CLASS_ARCHIVE can be passed to the JVM. Its own verification of an ahead-of-time cache ends the process for some damage.
 freshet_has_archive() {
   freshet_is_trusted_path "$CLASS_ARCHIVE" &&
-    { [ "$JAVA_RELEASE" -lt 25 ] || [ "$(cksum <"$CLASS_ARCHIVE")" = "$(cat "$CLASS_ARCHIVE.sum")" ]; } 2>/dev/null
+    { [ "$(cksum <"$CLASS_ARCHIVE")" = "$(cat "$CLASS_ARCHIVE.sum")" ]; } 2>/dev/null
 }
 
 # Prints the user's cache directory for the command $1. The home directory of a service is often its data directory.
@@ -67,12 +67,7 @@ freshet_class_opts() {
   if freshet_has_archive; then
     export CLASSPATH=$ARCHIVE_JARS${2:-} # too long for the process list
     # The JVM ignores an archive that is damaged or does not suit its options, but would report that on standard output.
-    CLASS_OPTS=('-Xlog:cds*=off' -Xlog:class+path=off)
-    if [ "$JAVA_RELEASE" -ge 25 ]; then
-      CLASS_OPTS+=(-XX:AOTCache="$CLASS_ARCHIVE" '-Xlog:aot*=off')
-    else
-      CLASS_OPTS+=(-XX:SharedArchiveFile="$CLASS_ARCHIVE" -XX:+VerifySharedSpaces)
-    fi
+    CLASS_OPTS=('-Xlog:cds*=off' -Xlog:class+path=off -XX:AOTCache="$CLASS_ARCHIVE" '-Xlog:aot*=off')
   elif [[ $1 == up || $1 == server ]]; then
     (exec </dev/null >/dev/null 2>&1; freshet_has_room_to_train && freshet_create_archive 19 &) || true
   fi
@@ -112,15 +107,10 @@ freshet_create_archive() (
     -Xms128m -Xmx512m -XX:MaxDirectMemorySize=1g "${FIXED_JVM[@]}" ${NATIVE_OPTS[@]+"${NATIVE_OPTS[@]}"}
     -XX:ErrorFile="$work/crash" -XX:-CreateCoredumpOnCrash -Djava.io.tmpdir="$work" -Duser.home="$work"
     -Dlog4j2.configurationFile="$work/log4j2.properties")
-  if [ "$JAVA_RELEASE" -ge 25 ]; then
-    record=(-XX:AOTMode=record -XX:AOTConfiguration="$work/classes")
-    # Adapters are machine code, and an image runs on other processors than the one that built it.
-    create=(-XX:AOTMode=create -XX:AOTConfiguration="$work/classes" -XX:AOTCache="$work/archive"
-      -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-  else
-    record=(-XX:DumpLoadedClassList="$work/classes" -XX:TieredStopAtLevel=1)
-    create=(-Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/archive")
-  fi
+  record=(-XX:AOTMode=record -XX:AOTConfiguration="$work/classes")
+  # Adapters are machine code, and an image runs on other processors than the one that built it.
+  create=(-XX:AOTMode=create -XX:AOTConfiguration="$work/classes" -XX:AOTCache="$work/archive"
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
   { "${jvm[@]}" "${record[@]}" io.freshet.cli.Freshet train && "${jvm[@]}" "${create[@]}"; } >"$work/log" 2>&1 &&
     cksum <"$work/archive" >"$work/sum" && mv -f "$work/sum" "$CLASS_ARCHIVE.sum" &&
     chmod 444 "$work/archive" && mv -f "$work/archive" "$CLASS_ARCHIVE" || {

@@ -1,6 +1,7 @@
 # Functions shared by the other scripts, which source this file.
 
 unset NODE_LOG_FORMAT NODE_MEMORY_OPTS NATIVE_OPTS # set below, never by the environment
+JDK_OPTS='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 
 # Prints the message $2 of level $1 to standard error, in the format of the log.
 freshet_say() {
@@ -24,12 +25,17 @@ freshet_word() {
   [ -z "$1" ] || printf '%s' "$1" | tr -d "[:space:]\"'" | tr '[:upper:]' '[:lower:]'
 }
 
-# Sets JAVA.
+# Sets JAVA, and its versions JAVA_BUILD (25.0.3+9) and JAVA_RELEASE (25).
 freshet_java() {
   if [ -n "${JAVA_HOME:-}" ]; then JAVA="$JAVA_HOME/bin/java"; else JAVA=java; fi
   if ! command -v "$JAVA" >/dev/null 2>&1; then
-    echo "freshet: Java not found (tried '$JAVA'); install JDK 17 or newer, or set JAVA_HOME" >&2
+    echo "freshet: Java not found (tried '$JAVA'); install JDK 25 or newer, or set JAVA_HOME" >&2
     exit 1
+  fi
+  JAVA_BUILD=$(freshet_java_version)
+  JAVA_RELEASE=${JAVA_BUILD%%[.+-]*}
+  if [ "$JAVA_RELEASE" -lt 25 ] 2>/dev/null; then
+    freshet_fail "'$JAVA' is Java $JAVA_BUILD; install JDK 25 or newer, or set JAVA_HOME"
   fi
 }
 
@@ -110,16 +116,6 @@ freshet_java_version() {
     found=$("$JAVA" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)
   fi
   echo "$found"
-}
-
-# Sets the JDK's versions JAVA_BUILD (17.0.15+6) and JAVA_RELEASE (17), and JDK_OPTS, which allow native libraries and Unsafe.
-freshet_jdk_opts() {
-  JAVA_BUILD=$(freshet_java_version)
-  JAVA_RELEASE=${JAVA_BUILD%%[.+-]*}
-  JDK_OPTS=
-  if [ "$JAVA_RELEASE" -ge 24 ] 2>/dev/null; then
-    JDK_OPTS='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
-  fi
 }
 
 # Sets LOG_OPTS, the JVM's logging options: KAFKA_LOG4J_OPTS if set, otherwise the configuration file $1.
@@ -212,7 +208,7 @@ freshet_node() {
 }
 
 # Sets SERVER_JVM, the server's JVM options. KAFKA_HEAP_OPTS and KAFKA_OPTS work as in Kafka. Also sets FIXED_JVM, the options
-# that no variable changes, and the variables of freshet_jdk_opts.
+# that no variable changes.
 # G1NewSizePercent: with a pause goal of 20 ms, G1 would shrink the young generation to 5% of the heap and collect many times
 # per second. Few objects survive an append, so fewer and larger collections cost less.
 # Inlining: by default, the JIT compiler copies the deep request path into many methods, and compiles them again for each new kind
@@ -224,9 +220,7 @@ freshet_server_jvm() {
     -XX:MaxInlineLevel=9 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
     -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true
     --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED
-    -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=0)
-  freshet_jdk_opts
-  FIXED_JVM+=($JDK_OPTS)
+    -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=0 $JDK_OPTS)
   SERVER_JVM=(${NODE_MEMORY_OPTS:-${KAFKA_HEAP_OPTS:--Xms512m -Xmx1g -XX:MaxDirectMemorySize=3g}}
     "${FIXED_JVM[@]}" -Dkafka.logs.dir="${LOG_DIR:-$FRESHET_DIST/logs}")
   # A peer that restarts may have a new address. The security property networkaddress.cache.ttl takes precedence.

@@ -27,7 +27,6 @@ freshet_log_opts "$FRESHET_DIST/config/tools-log4j2.properties"
 freshet_env_opts
 freshet_native_opts /tools
 freshet_plain_files "$@"
-freshet_jdk_opts
 freshet_tool_opts $JDK_OPTS ${KAFKA_HEAP_OPTS:--Xmx256M} -XX:TieredStopAtLevel="${FRESHET_TOOL_TIER:-4}" -Dkafka.logs.dir="$log_dir" \
   ${ENV_OPTS[@]+"${ENV_OPTS[@]}"} "${LOG_OPTS[@]}" ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_OPTS:-}
 command=("$JAVA" "${TOOL_OPTS[@]}" ${NATIVE_OPTS[@]+"${NATIVE_OPTS[@]}"}

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shards: [modules, integration, alone, lint simulations other kafka jdk25]
+        shards: [modules, integration, alone, lint simulations other kafka]
     uses: ./.github/workflows/tests.yml
     with:
       command: .ci/run ${{ matrix.shards }}
@@ -25,11 +25,7 @@ jobs:
       minutes: 60
 
   # What a new contributor runs, as an unprivileged user.
-  jdk:
-    strategy:
-      fail-fast: false
-      matrix:
-        jdk: [21, 25]
+  readme:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -39,13 +35,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -ntp verify
       - run: .ci/smoke
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: jdk-${{ matrix.jdk }}
+          name: readme
           retention-days: 14
           path: "**/target/*-reports"

@@ -27,7 +27,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: bin/release --tag "$GITHUB_REF_NAME" --image "$IMAGE" # the runner has Helm
         env:
           IMAGE: ${{ steps.image.outputs.name }}
@@ -67,7 +67,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: actions/download-artifact@v8
         with:
           name: release

@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.minutes }}
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size 1g # tests kill process trees, create network namespaces and start a browser
     env:
       LANG: C.UTF-8
@@ -33,6 +33,11 @@ jobs:
           fetch-depth: 0 # the upgrade tests build the previous release
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: echo "$(./mvnw -version | sed -n 's/^Maven home. //p')/bin" >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

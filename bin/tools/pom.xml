@@ -13,10 +13,9 @@
   <packaging>pom</packaging>
   <name>Freshet: Kafka's command line tools</name>
   <description>Collects Kafka's tools and their dependencies. They run on a class path separate from the server's,
-    with their own version of Kafka and the parent's versions of other libraries.</description>
+    which has no Scala.</description>
 
   <properties>
-    <kafka.version>${kafka.tools.version}</kafka.version>
     <!-- The tools need Scala, which the parent bans from the server. -->
     <enforcer.skip>true</enforcer.skip>
     <cyclonedx.skip>false</cyclonedx.skip>
@@ -24,7 +23,7 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.tools.version}</version>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version>
       <exclusions>
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId></exclusion>
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId></exclusion>
@@ -35,7 +34,7 @@
     </dependency>
     <!-- Contains the class behind kafka-configs.sh. -->
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.tools.version}</version>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version>
       <!-- Only the macros of scala-logging use it, at compile time. -->
       <exclusions><exclusion><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId></exclusion></exclusions>
     </dependency>

@@ -7,7 +7,7 @@ output=$2
 modules=(
   java.se                                        # the standard APIs, including JMX, SASL, GSS-API, SQL and XML
   jdk.unsupported jdk.net jdk.zipfs              # Netty, direct I/O and socket options
-  jdk.crypto.ec jdk.crypto.cryptoki              # TLS with elliptic curves, and PKCS #11 keystores
+  jdk.crypto.cryptoki                            # PKCS #11 keystores
   jdk.security.auth jdk.security.jgss            # Kerberos
   jdk.naming.dns                                 # Kerberos servers and name servers from DNS
   jdk.management jdk.management.agent            # process metrics and JMX_PORT
@@ -15,7 +15,7 @@ modules=(
   jdk.charsets                                   # text in other encodings
   jdk.jcmd jdk.jfr jdk.management.jfr jdk.jdwp.agent # thread dumps, recordings and KAFKA_DEBUG
 )
-"$jdk/bin/jlink" --add-modules "$(IFS=,; echo "${modules[*]}")" --compress=2 --no-man-pages --no-header-files --output "$output"
+"$jdk/bin/jlink" --add-modules "$(IFS=,; echo "${modules[*]}")" --compress=zip-6 --no-man-pages --no-header-files --output "$output"
 
 # Linux distributions keep the trusted certificates outside the JDK's modules.
 cp -L --remove-destination "$jdk/lib/security/cacerts" "$output/lib/security/cacerts"

@@ -29,8 +29,8 @@ finish() {
 
 mkdir -p "$WORK"
 if [ ! -f "$WORK/debian.tar" ]; then
-  unshare --mount mmdebstrap --quiet --variant=apt --format=tar --include=systemd,sudo,curl,procps,openjdk-17-jre-headless \
-    bookworm "$WORK/debian.part"
+  unshare --mount mmdebstrap --quiet --variant=apt --format=tar --include=systemd,sudo,curl,procps,openjdk-25-jre-headless \
+    trixie "$WORK/debian.part"
   mv "$WORK/debian.part" "$WORK/debian.tar"
 fi
 

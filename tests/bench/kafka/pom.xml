@@ -8,20 +8,14 @@
   <version>0</version>
   <packaging>pom</packaging>
   <name>Apache Kafka, to compare with</name>
-  <dependencyManagement>
-    <dependencies>
-      <!-- kafka-tools-api 4.4.0 is not published -->
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools-api</artifactId><version>4.3.1</version></dependency>
-    </dependencies>
-  </dependencyManagement>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.4.0</version></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.4</version></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.26.1</version></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>

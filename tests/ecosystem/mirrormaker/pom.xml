@@ -13,6 +13,6 @@
   <dependencies>
     <dependency><groupId>io.freshet.ecosystem</groupId><artifactId>cluster</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>4.3.2</version><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.4</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.26.1</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -24,6 +24,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -235,7 +236,7 @@ class CloudCredentialsTest implements Clock {
                 .put("client_email", "freshet@project.example")
                 .put("private_key", "-----BEGIN PRIVATE KEY-----\n" + pem + "\n-----END PRIVATE KEY-----\n")
                 .put("token_uri", tokens.url() + "/token");
-        Path file = Files.write(directory.resolve("key.json"), key.toString().getBytes(encoding));
+        Path file = Files.write(directory.resolve("key.json"), key.toString().getBytes(Charset.forName(encoding)));
         open(GOOGLE, Map.of(GoogleCredentials.KEY_FILE, file.toString()));
 
         assertThat(use()).isEqualTo("Bearer t1");

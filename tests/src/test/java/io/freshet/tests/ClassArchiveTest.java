@@ -46,18 +46,13 @@ class ClassArchiveTest {
                 done
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        useJdk("17.0.1");
+        useJdk("25.0.1");
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "freshet, up, 17.0.1, -XX:SharedArchiveFile=",
-        "freshet, server, 25, -XX:AOTCache=",
-        "kafka-server-start.sh, node.properties, 21.0.2, -XX:SharedArchiveFile="
-    })
-    void theFirstStartCreatesTheArchiveForTheNext(String script, String argument, String jdk, String option)
-            throws Exception {
-        useJdk(jdk);
+    @CsvSource({"freshet, up", "freshet, server", "kafka-server-start.sh, node.properties"})
+    void theFirstStartCreatesTheArchiveForTheNext(String script, String argument) throws Exception {
+        String option = "-XX:AOTCache=";
         environment.put("FRESHET_MEMORY_LIMIT", "none");
 
         assertThat(run(script, argument)).hasLineCount(1).doesNotContain(option);
@@ -85,7 +80,7 @@ class ClassArchiveTest {
 
         assertThat(train()).exists();
         assertThat(first).doesNotExist();
-        useJdk("17.0.2");
+        useJdk("25.0.2");
         assertStartsWithoutArchive();
     }
 
@@ -109,7 +104,6 @@ class ClassArchiveTest {
 
     @Test
     void aDamagedAheadOfTimeCacheIsIgnoredAndReplaced() throws Exception {
-        useJdk("25");
         Path archive = train();
         assertThat(archive.toFile().setWritable(true)).isTrue();
         Files.writeString(archive, "damaged");

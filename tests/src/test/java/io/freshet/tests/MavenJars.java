@@ -30,7 +30,7 @@ public final class MavenJars {
                       <dependencies>%s</dependencies>
                     </project>
                     """.formatted(dependencies));
-            String goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+            String goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies";
             Command maven = Command.exec(
                     600,
                     Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),

@@ -46,7 +46,7 @@ class ScriptsTest {
                 if [ -e "$last" ]; then cat "$last"; fi
                 """.formatted(System.getProperty("java.home")));
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
     }
 
     private List<String> run(Map<String, String> environment, String... command) throws Exception {
@@ -94,12 +94,20 @@ class ScriptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"freshet", "kafka-topics.sh", "kafka-storage.sh"})
-    void newerJdksAllowNativeLibrariesAndUnsafe(String script) throws Exception {
-        String[] options = {"--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"};
-        assertThat(run(Map.of(), script)).contains("-cp").doesNotContain(options);
+    void nativeLibrariesAndUnsafeAreAllowed(String script) throws Exception {
+        assertThat(run(Map.of(), script))
+                .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+    }
 
-        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
-        assertThat(run(Map.of(), script)).contains(options);
+    @ParameterizedTest
+    @CsvSource({"freshet, 21.0.2", "kafka-topics.sh, 17", "kafka-server-start.sh, 1.8.0_402"})
+    void anOlderJdkIsRejected(String script, String version) throws Exception {
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
+
+        assertThat(run(Map.of(), script, "an-argument"))
+                .singleElement()
+                .asString()
+                .endsWith("is Java " + version + "; install JDK 25 or newer, or set JAVA_HOME");
     }
 
     @Test

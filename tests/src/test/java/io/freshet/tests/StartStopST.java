@@ -23,11 +23,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -247,49 +245,6 @@ class StartStopST {
                     .until(() -> Files.readString(reported).contains("Stopped"));
         } finally {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-        }
-    }
-
-    @Test
-    @LongRun // CI has the shard jdk25
-    void theNewestSupportedJdkRunsTheServer() throws Exception {
-        Optional<Path> jdk = findJdk("25");
-        if (jdk.isEmpty()) {
-            System.out.println(
-                    "No JDK 25 beside " + System.getProperty("java.home") + ": not checked that it runs the server");
-            return;
-        }
-        Map<String, String> environment = Map.of("JAVA_HOME", jdk.get().toString());
-        Command training = Command.run(300, environment, "freshet", "train");
-        assertThat(training.code()).as(training.errors()).isZero();
-        try (FreshetProcess server = FreshetProcess.start(data(), environment, small())) {
-            Clients clients = new Clients(server.bootstrap());
-            clients.createTopic("t", 1, Map.of());
-            try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
-                assertThat(producer.send(new ProducerRecord<>("t", new byte[10]))
-                                .get()
-                                .offset())
-                        .isZero();
-            }
-            assertThat(server.stop()).isZero();
-            assertThat(Files.readString(server.logFile())).doesNotContain("WARN", "ERROR", "Exception");
-        }
-    }
-
-    private static Optional<Path> findJdk(String version) throws IOException {
-        try (Stream<Path> beside =
-                Files.list(Path.of(System.getProperty("java.home")).toRealPath().getParent())) {
-            return beside.filter(home -> Files.isExecutable(home.resolve("bin/java")))
-                    .filter(home -> release(home).contains("JAVA_VERSION=\"" + version))
-                    .findFirst();
-        }
-    }
-
-    private static String release(Path home) {
-        try {
-            return Files.readString(home.resolve("release"));
-        } catch (IOException e) {
-            return "";
         }
     }
 

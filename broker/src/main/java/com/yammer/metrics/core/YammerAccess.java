@@ -17,6 +17,7 @@ public final class YammerAccess {
 
     /** A meter without a periodic task. The subclass supplies all values. */
     public abstract static class ExternalMeter extends Meter {
+        @SuppressWarnings("this-escape") // stop() uses only the fields of Meter
         protected ExternalMeter(MetricsRegistry registry, String eventType, TimeUnit unit) {
             super(registry.newScheduledThreadPool(1, "meter-tick"), eventType, unit, Clock.defaultClock());
             super.stop();

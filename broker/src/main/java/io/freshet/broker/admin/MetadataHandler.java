@@ -107,6 +107,7 @@ final class MetadataHandler implements RequestHandler {
     }
 
     /** Returns the requested topic names. Results for unknown topic ids are added to {@code unknown}. */
+    @SuppressWarnings("ReferenceEquality")
     private Set<String> wantedTopics(
             KRaftMetadataCache cache, MetadataRequest body, List<MetadataResponseTopic> unknown) {
         if (body.isAllTopics()) {
@@ -132,6 +133,7 @@ final class MetadataHandler implements RequestHandler {
      * Removes from {@code wanted} the topics that the caller may not describe or, if they would be auto-created, may not create. Explicitly
      * requested topics get an error that does not reveal whether they exist.
      */
+    @SuppressWarnings("ReferenceEquality")
     private List<MetadataResponseTopic> hide(
             KRaftMetadataCache cache, KafkaRequest request, MetadataRequest body, Set<String> wanted) {
         if (permissions == Permissions.ALL) {

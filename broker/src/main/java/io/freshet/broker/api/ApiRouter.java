@@ -121,6 +121,7 @@ public final class ApiRouter implements RequestHandler {
         permissions.dispatch(request, routing);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void route(KafkaRequest request) {
         ApiKeys api = request.header().apiKey();
         Route route = routes.get(api);

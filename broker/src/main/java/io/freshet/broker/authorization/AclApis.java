@@ -39,6 +39,7 @@ public final class AclApis {
     }
 
     /** Without an authorizer, ACLs must not appear to be enforced. */
+    @SuppressWarnings("ReferenceEquality")
     private RequestHandler withAuthorizer(RequestHandler handler) {
         return permissions != Permissions.ALL
                 ? handler

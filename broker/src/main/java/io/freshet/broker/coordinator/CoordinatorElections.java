@@ -65,6 +65,7 @@ public final class CoordinatorElections implements PartitionLogs.LeadershipListe
     }
 
     /** Appends that were given offsets will never be durable: what the coordinator holds in memory must not be served. */
+    @SuppressWarnings("ReferenceEquality")
     public void onFailed(PartitionLog failed) {
         endIf(failed.id().partition(), log -> log == failed);
     }
@@ -99,6 +100,7 @@ public final class CoordinatorElections implements PartitionLogs.LeadershipListe
         return notLoaded.computeIfAbsent(partition, first -> new ConcurrentLinkedQueue<>());
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized void begin(PartitionLog opened) {
         if (partitions.ownedLog(opened.id().topicPartition()).orElse(null) != opened) {
             return; // It has closed meanwhile.

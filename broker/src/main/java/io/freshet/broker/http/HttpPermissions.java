@@ -70,6 +70,7 @@ public record HttpPermissions(@Nullable Caller caller, Permissions permissions) 
     }
 
     /** @throws FreshetException DENIED if the caller may not read the topic, or is unauthenticated on a cluster with an authorizer */
+    @SuppressWarnings("ReferenceEquality")
     public void requireRecords(String topic) {
         if (caller == null && permissions != Permissions.ALL) {
             throw new FreshetException(

@@ -60,6 +60,7 @@ final class ShareLogMetadata implements PartitionMetadataProvider {
     }
 
     /** Empty if no share partition reads the log. */
+    @SuppressWarnings("ReferenceEquality")
     private synchronized Optional<BytePositions> placesIn(PartitionQueries log, FetchIsolation isolation) {
         return Optional.ofNullable(watches.get(log.id()))
                 .filter(watch -> watch.log == log)
@@ -114,6 +115,7 @@ final class ShareLogMetadata implements PartitionMetadataProvider {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized boolean addPartitionListener(TopicIdPartition id, PartitionListener listener) {
         PartitionQueries log = led(id, Optional.empty());
         Watch watch = watches.get(id);

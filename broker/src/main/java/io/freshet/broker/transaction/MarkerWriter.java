@@ -126,6 +126,7 @@ public record MarkerWriter(PartitionLogs partitions, GroupCoordinator groups, Ti
         });
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isServed(PartitionLog log) {
         return partitions.log(log.id().topicPartition()).orElse(null) == log;
     }

@@ -49,7 +49,7 @@ public final class HttpAuthenticationOptions {
     /** Trusts whom Kafka's tools trust with this file; without one, whom Java trusts. */
     public SSLContext sslContext() {
         Map<String, String> tls = tls();
-        return tls.isEmpty() ? SSLContexts.createSystemDefault() : context(tls);
+        return tls.isEmpty() ? SSLContexts.createDefault() : context(tls);
     }
 
     private SSLContext context(Map<String, String> tls) {

@@ -152,6 +152,7 @@ public final class ClusterEndpoints {
      */
     record Features(String readOnlyReason, boolean hasTables, boolean hasLinks, int brokers, boolean hasAuthorizer) {}
 
+    @SuppressWarnings("ReferenceEquality")
     private Features features(HttpCall call) {
         MetadataImage image = metadata.image();
         return new Features(

@@ -44,6 +44,7 @@ final class ConsoleFeature implements Feature {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onServing(BrokerStatus status) {
         ExecutorService responses = pool("freshet-console-pages");
         NodeRequestHandler handler =

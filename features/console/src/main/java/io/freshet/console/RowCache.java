@@ -21,6 +21,7 @@ final class RowCache<R> {
     };
 
     private record CachedRows<R>(List<?> sources, List<R> rows) {
+        @SuppressWarnings("ReferenceEquality")
         boolean isOf(List<?> others) {
             for (int i = 0; i < others.size(); i++) {
                 if (sources.get(i) != others.get(i)) {

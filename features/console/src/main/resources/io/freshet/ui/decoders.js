@@ -20,7 +20,7 @@ export const fromBase64 = (text) => Uint8Array.from(atob(text), (sign) => sign.c
 /** UTF-8, with `\xNN` for each invalid byte. */
 export function escaped(data) {
   let text = "";
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const first = data[at];
     const sequence = data.subarray(at, at + (first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4));
     const sign = first < 0x80 ? String.fromCharCode(first) : UTF8.decode(sequence);

@@ -47,7 +47,7 @@ export function differences(oldLines, newLines) {
   }
 
   const result = newLines.slice(0, start).map((line) => [" ", line]);
-  for (let [i, j] = [start, start]; i < oldEnd || j < newEnd; ) {
+  for (let [i, j] = [start, start]; i < oldEnd || j < newEnd;) {
     if (i < oldEnd && j < newEnd && before[i] === after[j]) {
       result.push([" ", newLines[j++]]);
       i++;

@@ -86,6 +86,7 @@ record AclCatalogPermissions(TableTopics topics, Access access, boolean delegate
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public boolean allowsOnAllTopics(Action action) {
             HttpPermissions sender = permissions(action);
             return sender.caller() == null || sender.permissions() == Permissions.ALL;

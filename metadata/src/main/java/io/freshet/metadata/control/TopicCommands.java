@@ -250,6 +250,7 @@ final class TopicCommands {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void describe(
             MetadataImage image,
             CreatableTopicResult result,

@@ -54,6 +54,7 @@ public final class RowsRecord extends FreshetRecord {
     }
 
     /** The same rows, encoded in a fraction of the bytes; this record if it was read. */
+    @SuppressWarnings("ReferenceEquality")
     public RowsRecord packed() {
         if (encodedRows != NONE) {
             return this;
@@ -110,6 +111,7 @@ public final class RowsRecord extends FreshetRecord {
     }
 
     /** Each call parses the rows of a record that was read, and throws IllegalArgumentException if they are corrupt. */
+    @SuppressWarnings("ReferenceEquality")
     public List<Row> rows() {
         if (encodedRows == NONE) {
             return rows;
@@ -148,6 +150,7 @@ public final class RowsRecord extends FreshetRecord {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     int sizeBytes() {
         if (encodedRows != NONE) {
             return 1 + encodedRows.length;
@@ -160,6 +163,7 @@ public final class RowsRecord extends FreshetRecord {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     void encode(Writable out) {
         out.writeByte((byte) (isPacked ? table | PACKED_BIT : table));
         if (encodedRows != NONE) {

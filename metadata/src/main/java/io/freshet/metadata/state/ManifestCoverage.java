@@ -115,6 +115,7 @@ public final class ManifestCoverage {
     }
 
     /** What was read since {@code mark} was given may be incomplete if this fails. */
+    @SuppressWarnings("ReferenceEquality")
     void requireStillKept(long streamId, Object mark) {
         if (kept.get(streamId) != mark) {
             throw notKept(streamId);

@@ -54,6 +54,9 @@ final class RocksTables implements AutoCloseable {
      */
     private static final int FILES_TO_SLOW_DOWN = 64;
 
+    /** The newest that release 0.5.0 can open, which a node needs for a rollback. */
+    private static final int FILE_FORMAT = 6;
+
     private final Semaphore permits = new Semaphore(MAX_CALLS);
     private final DBOptions options = new DBOptions()
             .setCreateIfMissing(true)
@@ -64,7 +67,8 @@ final class RocksTables implements AutoCloseable {
             .setBytesPerSync(SYNC_BYTES);
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
     private final ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()
-            .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
+            .setTableFormatConfig(
+                    new BlockBasedTableConfig().setFormatVersion(FILE_FORMAT).setBlockCache(cache))
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
             .setLevel0FileNumCompactionTrigger(FILES_TO_MERGE)

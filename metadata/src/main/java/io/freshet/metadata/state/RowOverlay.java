@@ -27,6 +27,7 @@ final class RowOverlay {
         this.store = store;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     byte @Nullable [] get(Table table, byte[] key) {
         byte[] changed = changesOf(table).get(key);
         if (changed != null) {
@@ -90,6 +91,7 @@ final class RowOverlay {
         return changes.values().stream().mapToInt(TableChanges::size).sum();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void merge(Iterator<Map.Entry<byte[], byte[]>> changes, RocksIterator stored, Visitor visitor) {
         Map.Entry<byte[], byte[]> change = next(changes);
         boolean goesOn = true;
@@ -123,6 +125,7 @@ final class RowOverlay {
     }
 
     /** Hands every change to {@code sink}; a null value is a deletion. */
+    @SuppressWarnings("ReferenceEquality")
     <E extends Exception> void forEachChange(Sink<E> sink) throws E {
         for (Map.Entry<Table, TableChanges> ofTable : changes.entrySet()) {
             Table table = ofTable.getKey();

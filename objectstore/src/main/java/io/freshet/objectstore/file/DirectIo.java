@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.file;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.freshet.common.buffer.DirectOpen;
 import io.freshet.objectstore.driver.Body;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,9 +53,7 @@ final class DirectIo {
     @Nullable
     FileChannel open(Path file, OpenOption mode, long sizeBytes) {
         try {
-            return sizeBytes >= MIN_BYTES && isUsable(file)
-                    ? FileChannel.open(file, mode, ExtendedOpenOption.DIRECT)
-                    : null;
+            return sizeBytes >= MIN_BYTES && isUsable(file) ? FileChannel.open(file, mode, DirectOpen.OPTION) : null;
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug(
                     "Cannot use direct I/O for {}; using the page cache", file, e); // any other fault comes again there

@@ -26,6 +26,7 @@ final class FailedAttempts {
     }
 
     /** Returns {@code last} or, for a retried request, an error that adds the number of attempts and the other failures. */
+    @SuppressWarnings("ReferenceEquality")
     FreshetException sum(FreshetException last) {
         if (count <= 1) {
             return last;

@@ -81,7 +81,7 @@ public final class Liveness {
 
     /** The CPU time of the calling thread, as the progress of library code that reports none. A blocked thread uses no CPU time. */
     public static LongSupplier cpuTimeOfThisThread() {
-        long threadId = Thread.currentThread().getId();
+        long threadId = Thread.currentThread().threadId();
         return () -> ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
     }
 

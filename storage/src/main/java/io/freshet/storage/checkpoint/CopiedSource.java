@@ -61,6 +61,7 @@ final class CopiedSource implements SegmentCheckpoint.Source {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void uploading(SegmentCheckpoint checkpoint, long objectId) {
         CheckpointCopy copy;
         synchronized (this) {

@@ -112,6 +112,7 @@ class SlotObjectsTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void payloadsAreReferredToAndNotCopied() {
         Entry entry = entry(7, 3, 100, 5, 2000);
         assertThat(format.encode(NAME, List.of(entry)).body())

@@ -258,7 +258,6 @@ class TailMemoryTest {
                 ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip());
     }
 
-    /** Heap after a collection, and direct memory. */
     /** Bytes of heap and direct memory in use, when what other tests have left behind is gone: the same twice in a row. */
     private static long usedBytes() {
         long last = Long.MAX_VALUE;

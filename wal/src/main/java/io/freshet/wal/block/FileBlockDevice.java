@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.block;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.buffer.DirectOpen;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -150,7 +150,7 @@ public final class FileBlockDevice implements BlockDevice {
     private static @Nullable Opened tryDirect(Path path, Set<OpenOption> more) {
         List<OpenOption> options = options(more);
         options.add(StandardOpenOption.DSYNC);
-        options.add(ExtendedOpenOption.DIRECT);
+        options.add(DirectOpen.OPTION);
         try {
             FileChannel channel = FileChannel.open(path, options.toArray(new OpenOption[0]));
             long alignment;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.replica;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.freshet.common.buffer.DirectOpen;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,7 +33,7 @@ final class DirectWriter {
             isUnsupported |=
                     !hasWorked && BLOCK_BYTES % Files.getFileStore(file).getBlockSize() != 0;
             FileChannel direct =
-                    isUnsupported ? null : FileChannel.open(file, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+                    isUnsupported ? null : FileChannel.open(file, StandardOpenOption.WRITE, DirectOpen.OPTION);
             hasWorked = direct != null;
             return direct;
         } catch (IOException | UnsupportedOperationException | ArithmeticException e) {

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.slot.SlotFormat.SlotKey;
 import io.freshet.wal.slot.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,7 +20,8 @@ public class BucketPlace extends SlotPlace {
     public BucketPlace(String name, Supplier<ObjectStore> store, WalState wal, SlotFormat format, LaneRetries retries) {
         super(name, wal, format, retries);
         this.store = store;
-        this.fenceBytes = format.fence(new SlotName(slotKey(0), 0, 0)).sizeBytes();
+        SlotKey first = new SlotKey(wal.brokerId(), wal.brokerEpoch(), 0);
+        this.fenceBytes = format.fence(new SlotName(first, 0, 0)).sizeBytes();
     }
 
     protected final ObjectStore store() {

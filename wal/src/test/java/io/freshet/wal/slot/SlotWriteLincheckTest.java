@@ -5,6 +5,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.SerialTasks;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.ForwardingStore;
 import io.freshet.objectstore.ObjectStore;
@@ -44,6 +45,8 @@ class SlotWriteLincheckTest {
         MeterRegistry meters = new SimpleMeterRegistry();
         meters.config().meterFilter(MeterFilter.deny()); // every invocation must start from the same state
         S3WalMetrics metrics = new S3WalMetrics(meters, "s3");
+        // Loads the locale data for formatted keys, which the model checker would report as a hang.
+        ObjectKeys.slotKey(1, 1, 0);
         Lincheck.runConcurrentTest(INVOCATIONS, () -> new Scenario(bucket).run(meters, metrics));
     }
 

@@ -42,7 +42,7 @@ final class Spark implements AutoCloseable {
                         "-q",
                         "-f",
                         PROJECT.resolve("pom.xml").toString(),
-                        "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies",
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                         "-DoutputDirectory=" + JARS));
         assertThat(maven.code()).as("%s", maven).isZero();
     }

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * when it is needed first.
  */
 final class DuckDb {
-    private static final String VERSION = "2.0.0.1";
+    private static final String VERSION = "2.0.1.0";
     static final String FILE = "duckdb_jdbc-" + VERSION + ".jar";
 
     private static final String DRIVER = "org.duckdb.DuckDBDriver";
-    private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
+    private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy";
 
     private final Path directory;
     private final List<String> maven;

@@ -72,8 +72,7 @@ public final class BoundedHttp implements AutoCloseable {
                 .build();
         var connections = PoolingHttpClientConnectionManagerBuilder.create()
                 .setDnsResolver(resolver)
-                .setTlsSocketStrategy(
-                        new DefaultClientTlsStrategy(tls == null ? SSLContexts.createSystemDefault() : tls))
+                .setTlsSocketStrategy(new DefaultClientTlsStrategy(tls == null ? SSLContexts.createDefault() : tls))
                 .setDefaultTlsConfig(TlsConfig.custom()
                         .setHandshakeTimeout(Timeout.ofMinutes(1))
                         .build())

@@ -75,8 +75,8 @@ final class Patterns {
         double characters = pattern.length();
         double groups = 1;
         for (var count = COUNT.matcher(pattern); count.find(); ) {
-            double times = 1 + Double.parseDouble(count.group(3).isEmpty() ? count.group(2) : count.group(3));
-            if (count.group(1).isEmpty()) {
+            double times = 1 + Double.parseDouble(count.group(count.start(3) == count.end(3) ? 2 : 3));
+            if (count.start(1) == count.end(1)) {
                 characters += times;
             } else {
                 groups *= times;
@@ -95,10 +95,9 @@ final class Patterns {
 
     private static String prefix(String pattern) {
         var start = PREFIX.matcher(pattern);
-        if (pattern.contains("|") || !start.find() || start.group(1).isEmpty()) {
+        if (pattern.contains("|") || !start.find() || start.start(1) == start.end(1)) {
             return "";
         }
-        return start.group(1)
-                .substring(0, start.group(1).length() - start.group(2).length());
+        return pattern.substring(start.start(1), start.end(1) - (start.end(2) - start.start(2)));
     }
 }

@@ -34,7 +34,7 @@ final class WriterConstraints {
     /** @param sign 1 for a lower bound, -1 for an upper bound */
     record Bound(BigDecimal value, boolean isExclusive, int sign) {
         boolean implies(Bound other) {
-            int order = value.compareTo(other.value) * sign;
+            int order = Integer.signum(value.compareTo(other.value)) * sign;
             return order > 0 || (order == 0 && (isExclusive || !other.isExclusive));
         }
 

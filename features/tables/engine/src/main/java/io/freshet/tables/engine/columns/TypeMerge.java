@@ -164,6 +164,7 @@ public final class TypeMerge {
                 return fields.equals(have.fields()) ? have : StructType.of(fields);
             }
 
+            @SuppressWarnings("ReferenceEquality")
             private boolean hasChosenType(NestedField wanted) {
                 return typeOfNew(wanted.type(), place.field(wanted.name(), wanted.name())) != wanted.type();
             }
@@ -194,6 +195,7 @@ public final class TypeMerge {
                         .orElse(-1);
             }
 
+            @SuppressWarnings("ReferenceEquality")
             private NestedField widened(NestedField column, NestedField wanted) {
                 Type type = Pass.this.merge(column, wanted.type(), place.field(wanted.name(), column.name()));
                 return type == column.type()
@@ -305,6 +307,7 @@ public final class TypeMerge {
         }
 
         /** The column's own type object if nothing changes. */
+        @SuppressWarnings("ReferenceEquality")
         private Type merge(NestedField column, Type wanted, ColumnPath place) {
             Type have = column.type();
             DeclaredType declared = place.declared().type();
@@ -344,6 +347,7 @@ public final class TypeMerge {
         }
 
         /** An object is a map where the table has one. */
+        @SuppressWarnings("ReferenceEquality")
         private Type mergeMap(Types.MapType have, Type wanted, ColumnPath place) {
             NestedField value = have.fields().get(1);
             Type type = value.type();

@@ -16,6 +16,10 @@ final class IndexMemory implements AutoCloseable {
     private static final long MAX_CACHE_BYTES = 96L << 20;
     private static final long ARENA_BLOCK_BYTES = 128L << 10;
     private static final int FILTER_BITS_PER_KEY = 10;
+
+    /** The newest that release 0.5.0 can open. Otherwise a rollback would rebuild every index. */
+    private static final int FILE_FORMAT = 6;
+
     private static final int MAX_OPEN_FILES = 256;
 
     /** Spreads the writes of a flush, so that they do not delay the broker's own on the same disk. */
@@ -53,6 +57,7 @@ final class IndexMemory implements AutoCloseable {
                 .setAllowFAllocate(false)
                 .setMaxManifestFileSize(4L << 20)
                 .setTableFormatConfig(new BlockBasedTableConfig()
+                        .setFormatVersion(FILE_FORMAT)
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         .setIndexType(IndexType.kTwoLevelIndexSearch)

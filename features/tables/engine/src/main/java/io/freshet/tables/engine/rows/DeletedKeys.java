@@ -70,6 +70,7 @@ final class DeletedKeys {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void find() throws IOException {
         Map<String, Group> groups = new LinkedHashMap<>();
         Map<String, Group> byFile = new HashMap<>();

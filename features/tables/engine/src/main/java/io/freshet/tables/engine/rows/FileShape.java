@@ -47,6 +47,7 @@ public record FileShape(Schema schema, PartitionSpec spec, SortOrder order) {
     }
 
     /** Whether {@code table} has not changed since. */
+    @SuppressWarnings("ReferenceEquality")
     public boolean isOf(Table table) {
         return table.schema() == schema && table.spec().specId() == spec.specId();
     }
