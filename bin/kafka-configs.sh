@@ -1,2 +1,2 @@
 #!/usr/bin/env bash
-exec "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"/kafka-run-class.sh kafka.admin.ConfigCommand "$@"
+exec "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"/kafka-run-class.sh org.apache.kafka.tools.ConfigCommand "$@"

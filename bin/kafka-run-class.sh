@@ -23,6 +23,7 @@ if [ $# -eq 0 ]; then
   echo "USAGE: $0 [-daemon] [-name servicename] [-loggc] classname [opts]" >&2
   exit 1
 fi
+[ "$1" != kafka.admin.ConfigCommand ] || set -- org.apache.kafka.tools.ConfigCommand "${@:2}" # its name before Kafka 4.4
 freshet_log_opts "$FRESHET_DIST/config/tools-log4j2.properties"
 freshet_env_opts
 freshet_native_opts /tools

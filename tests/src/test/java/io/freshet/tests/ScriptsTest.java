@@ -111,6 +111,12 @@ class ScriptsTest {
     }
 
     @Test
+    void theFormerClassOfTheConfigsToolStillRuns() throws Exception {
+        assertThat(run(Map.of(), "kafka-run-class.sh", "kafka.admin.ConfigCommand", "--help"))
+                .endsWith("org.apache.kafka.tools.ConfigCommand", "--help");
+    }
+
+    @Test
     void toolsHaveTheHeapThatKafkaGivesThem() throws Exception {
         assertThat(run(Map.of(), "kafka-console-consumer.sh")).contains("-Xmx512M");
         assertThat(run(Map.of(), "kafka-producer-perf-test.sh")).contains("-Xmx512M");

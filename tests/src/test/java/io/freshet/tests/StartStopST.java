@@ -117,7 +117,8 @@ class StartStopST {
             assertThat(server.stop()).isZero();
         }
         FaultErrors.FAILED_DEVICE.allow();
-        try (FreshetProcess server = FreshetProcess.startBy(limited(16), data(), Map.of(), small())) {
+        // The limit leaves room for RocksDB's native library.
+        try (FreshetProcess server = FreshetProcess.startBy(limited(24), data(), Map.of(), small())) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("t", 1, Map.of());
             try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of(
