@@ -10,6 +10,13 @@
   </parent>
   <artifactId>spark</artifactId>
   <name>Apache Spark</name>
+  <dependencyManagement>
+    <dependencies>
+      <!-- Spark's own version of Hadoop does not run on Java 25. -->
+      <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>3.5.0</version></dependency>
+      <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>3.5.0</version></dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.freshet.ecosystem</groupId><artifactId>cluster</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_2.13</artifactId><version>4.1.4</version><scope>test</scope></dependency>
