@@ -23,7 +23,8 @@
   <properties>
     <jvm.options/>
     <strict>false</strict>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The newest that Flink 2.2 and Spark 4.1 support for the classes of a job. -->
+    <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
