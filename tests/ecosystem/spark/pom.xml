@@ -26,6 +26,7 @@
   <properties>
     <!-- What Spark's own launcher opens, as far as these programs need it. -->
     <jvm.options>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
-      --add-opens=java.base/sun.util.calendar=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED</jvm.options>
+      --add-opens=java.base/sun.util.calendar=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED
+      --sun-misc-unsafe-memory-access=allow</jvm.options>
   </properties>
 </project>

@@ -59,6 +59,7 @@ final class Spark implements AutoCloseable {
                         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                         "--add-opens=java.base/sun.util.calendar=ALL-UNNAMED",
                         "--add-opens=java.base/java.lang.invoke=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
                         JARS + "/*",
