@@ -32,7 +32,7 @@
         <exclusion><groupId>org.glassfish.jersey.inject</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- Some tools use its classes, and tests run its broker. -->
+    <!-- Tests run its broker, and kafka-run-class.sh offers its classes. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version>
       <!-- Only the macros of scala-logging use it, at compile time. -->
