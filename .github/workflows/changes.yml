@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shards: [modules, integration, alone, lint simulations other kafka]
+        shards: [modules, integration, alone, lint simulations other kafka checkout]
     uses: ./.github/workflows/tests.yml
     with:
       command: .ci/run ${{ matrix.shards }}
