@@ -30,6 +30,18 @@ public record ReleasedBuild(Path distribution) {
         run(TOOL_SECONDS, command);
     }
 
+    /** Runs a Java source file with the libraries of the release, and returns its output. */
+    public String runProgram(Path source, List<String> arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                distribution.resolve("lib") + "/*",
+                source.toString()));
+        command.addAll(arguments);
+        return run(TOOL_SECONDS, command);
+    }
+
     private static String run(int seconds, List<String> command) throws IOException, InterruptedException {
         Command result = Command.exec(seconds, Map.of(), command);
         assertThat(result.code())

@@ -57,6 +57,9 @@ final class RocksTables implements AutoCloseable {
     /** The newest that release 0.5.0 can open, which a node needs for a rollback. */
     private static final int FILE_FORMAT = 6;
 
+    /** Otherwise index blocks of evenly spaced keys get a flag, even in that format, which release 0.5.0 takes for corruption. */
+    private static final double NO_UNIFORM_BLOCKS = -1;
+
     private final Semaphore permits = new Semaphore(MAX_CALLS);
     private final DBOptions options = new DBOptions()
             .setCreateIfMissing(true)
@@ -67,8 +70,10 @@ final class RocksTables implements AutoCloseable {
             .setBytesPerSync(SYNC_BYTES);
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
     private final ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()
-            .setTableFormatConfig(
-                    new BlockBasedTableConfig().setFormatVersion(FILE_FORMAT).setBlockCache(cache))
+            .setTableFormatConfig(new BlockBasedTableConfig()
+                    .setFormatVersion(FILE_FORMAT)
+                    .setUniformCvThreshold(NO_UNIFORM_BLOCKS)
+                    .setBlockCache(cache))
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
             .setLevel0FileNumCompactionTrigger(FILES_TO_MERGE)

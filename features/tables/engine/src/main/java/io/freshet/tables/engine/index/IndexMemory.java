@@ -20,6 +20,9 @@ final class IndexMemory implements AutoCloseable {
     /** The newest that release 0.5.0 can open. Otherwise a rollback would rebuild every index. */
     private static final int FILE_FORMAT = 6;
 
+    /** Otherwise index blocks of evenly spaced keys get a flag, even in that format, which release 0.5.0 takes for corruption. */
+    private static final double NO_UNIFORM_BLOCKS = -1;
+
     private static final int MAX_OPEN_FILES = 256;
 
     /** Spreads the writes of a flush, so that they do not delay the broker's own on the same disk. */
@@ -58,6 +61,7 @@ final class IndexMemory implements AutoCloseable {
                 .setMaxManifestFileSize(4L << 20)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setFormatVersion(FILE_FORMAT)
+                        .setUniformCvThreshold(NO_UNIFORM_BLOCKS)
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         .setIndexType(IndexType.kTwoLevelIndexSearch)
