@@ -40,7 +40,7 @@ class ReplicatedWalStatusST {
         cluster = Cluster.of(directory.resolve("cluster"), 4)
                 .settings(Map.of(
                         "wal.lanes", "express,s3,block", "wal.lane", "express", "wal.capacity.bytes", "25165824"))
-                .nodeSettings(node -> Map.of("broker.rack", "zone-" + node.id()))
+                .nodeSettings(node -> Map.of("broker.rack", "zone-" + node.id(), "wal.replica.enable", "false"))
                 .start();
     }
 
@@ -114,13 +114,20 @@ class ReplicatedWalStatusST {
     void theCostReportCountsTwoCopiesAndNoRequests() throws Exception {
         assumeTrue(SourceTree.hasFeature("cost"));
         Clients clients = new Clients(cluster.bootstrap());
-        clients.createTopic("orders", 1, Map.of());
+        try (Admin admin = clients.admin()) {
+            // Broker 4 has no replica, so both copies cross zones.
+            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(4)))))
+                    .all()
+                    .get();
+        }
         try (var producer = clients.producer(Map.of())) {
             producer.send(new ProducerRecord<>("orders", new byte[500_000])).get();
         }
 
         JsonNode report = get("/api/cost");
-        assertThat(report.path("walStores").findValuesAsText("lane")).containsExactly("replicated");
+        assertThat(report.path("walStores").findValuesAsText("lane"))
+                .as("%s", report)
+                .containsExactly("replicated");
         assertThat(report.at("/walStores/0/requests/writtenBytes").asLong()).isBetween(1_000_000L, 1_100_000L);
         assertThat(report.at("/express/slotsPerSecond").asInt()).isEqualTo(50);
         assertThat(report.path("walOptions"))
