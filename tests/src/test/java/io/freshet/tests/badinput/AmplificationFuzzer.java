@@ -13,6 +13,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -83,12 +86,16 @@ public final class AmplificationFuzzer {
         Case large = new Case(ApiKeys.OFFSET_FOR_LEADER_EPOCH, (short) 4, "/topics/partitions", Shape.DISTINCT);
         ByteBuffer frame = requests.request(large, 1);
         List<RawConnection> connections = new ArrayList<>();
-        try {
+        List<CompletableFuture<Boolean>> responses = new ArrayList<>();
+        // The broker may respond in any order, and closes a connection whose unread response keeps others waiting.
+        try (ExecutorService readers = Executors.newFixedThreadPool(connectionCount)) {
             for (int i = 0; i < connectionCount; i++) {
-                connections.add(new RawConnection(port));
-                connections.get(i).send(frame);
+                RawConnection connection = new RawConnection(port);
+                connections.add(connection);
+                connection.send(frame);
+                responses.add(CompletableFuture.supplyAsync(() -> responds(connection), readers));
             }
-            return connections.stream().filter(AmplificationFuzzer::responds).count();
+            return responses.stream().filter(CompletableFuture::join).count();
         } finally {
             for (RawConnection connection : connections) {
                 connection.close();
