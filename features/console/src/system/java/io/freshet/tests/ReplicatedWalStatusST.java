@@ -39,7 +39,14 @@ class ReplicatedWalStatusST {
     static void start() throws Exception {
         cluster = Cluster.of(directory.resolve("cluster"), 4)
                 .settings(Map.of(
-                        "wal.lanes", "express,s3,block", "wal.lane", "express", "wal.capacity.bytes", "25165824"))
+                        "wal.lanes",
+                        "express,s3,block",
+                        "wal.lane",
+                        "express",
+                        "wal.capacity.bytes",
+                        "25165824",
+                        "wal.replicated.copies",
+                        "3"))
                 .nodeSettings(node -> Map.of("broker.rack", "zone-" + node.id(), "wal.replica.enable", "false"))
                 .start();
     }
@@ -115,8 +122,8 @@ class ReplicatedWalStatusST {
         assumeTrue(SourceTree.hasFeature("cost"));
         Clients clients = new Clients(cluster.bootstrap());
         try (Admin admin = clients.admin()) {
-            // Broker 4 has no replica, so both copies cross zones.
-            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(4)))))
+            // Broker 1 holds one of the three replicas, so two copies cross zones.
+            admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1)))))
                     .all()
                     .get();
         }
