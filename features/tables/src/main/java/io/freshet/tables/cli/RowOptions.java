@@ -97,6 +97,16 @@ final class RowOptions {
     }
 
     @Option(
+            names = "--json-mismatches",
+            paramLabel = "POLICY",
+            description =
+                    "How to handle a JSON value that does not fit its column: keep (store it in the column _exact) or"
+                            + " reject. Default: keep for a new table.")
+    void mismatches(String text) {
+        settings.put(RowSettings.MISMATCHES, text);
+    }
+
+    @Option(
             names = "--deletes",
             paramLabel = "KIND",
             description = "How an upsert table removes replaced rows: positions (position deletes, or deletion vectors"

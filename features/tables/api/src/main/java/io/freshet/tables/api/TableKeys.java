@@ -139,6 +139,27 @@ public final class TableKeys {
                             + " attrs:map<string,string>, payload:json. If empty, the table keeps its declarations;"
                             + " none removes them.")
             .define(
+                    "table.json.mismatches",
+                    STRING,
+                    "",
+                    LOW,
+                    "How to handle a JSON value that does not fit its column or cannot get one: keep (store it in the"
+                            + " column _exact) or reject (the record is a bad record). If empty, a new table uses keep and an"
+                            + " existing table is unchanged.")
+            .define(
+                    "table.exclude.fields",
+                    STRING,
+                    "",
+                    LOW,
+                    "The paths of the fields that are never written to the table, for example email, customer.phone.")
+            .define(
+                    "table.row.retention.ms",
+                    LONG,
+                    -1L,
+                    LOW,
+                    "The age at which rows are deleted from the table, by the timestamps of their records. With -1, rows"
+                            + " are kept.")
+            .define(
                     SCHEMA_REGISTRY,
                     PASSWORD,
                     "",

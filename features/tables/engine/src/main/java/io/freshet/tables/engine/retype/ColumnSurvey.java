@@ -115,8 +115,9 @@ public final class ColumnSurvey {
     public static ColumnSurvey of(Table table, RowSettings settings) {
         ColumnSurvey survey = new ColumnSurvey(table, settings, settings);
         if (TypeMapping.of(table) == TypeMapping.V2) {
-            GrowingTable declared =
-                    new GrowingTable(table, new ConfiguredArrangement(List.of(), List.of(), settings.columnTypes()));
+            GrowingTable declared = new GrowingTable(
+                    table,
+                    new ConfiguredArrangement(List.of(), List.of(), settings.columnTypes(), settings.mismatches()));
             survey.wider = new WiderColumns(
                     declared, ConfiguredArrangement.of(settings).timeColumns(), survey.after.decoders());
         }

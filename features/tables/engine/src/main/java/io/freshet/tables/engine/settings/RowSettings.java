@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryTransport;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.time.Duration;
@@ -22,6 +23,9 @@ import java.util.function.Function;
  * @param keyColumns the columns that identify a row in upsert mode; if empty, the record's key is used
  * @param deletes for an upsert table; if empty, the table's setting is used
  * @param columnTypes if empty, the table's setting is used
+ * @param mismatches if empty, the table's setting is used
+ * @param excludedFields the paths of the fields that are never written
+ * @param rowRetention the age at which rows expire; if empty, they are kept
  * @param lag the target for the maximum time until new records are visible
  */
 public record RowSettings(
@@ -34,6 +38,9 @@ public record RowSettings(
         List<PartitionField> partitionBy,
         List<SortField> sortBy,
         Optional<DeclaredTypes> columnTypes,
+        Optional<MismatchPolicy> mismatches,
+        List<String> excludedFields,
+        Optional<Duration> rowRetention,
         BadRecords badRecords,
         RegistrySettings registry,
         int formatVersion,
@@ -47,6 +54,9 @@ public record RowSettings(
     public static final String PARTITION_BY = "table.partition.by";
     public static final String SORT_BY = "table.sort.by";
     public static final String COLUMN_TYPES = DeclaredTypes.SETTING;
+    public static final String MISMATCHES = MismatchPolicy.SETTING;
+    public static final String EXCLUDE_FIELDS = "table.exclude.fields";
+    public static final String ROW_RETENTION_MS = "table.row.retention.ms";
     public static final String ERRORS = "table.errors";
     public static final String REGISTRY = "table.schema.registry";
     public static final String SUBJECT = "table.schema.subject";
@@ -64,6 +74,9 @@ public record RowSettings(
             PARTITION_BY,
             SORT_BY,
             COLUMN_TYPES,
+            MISMATCHES,
+            EXCLUDE_FIELDS,
+            ROW_RETENTION_MS,
             ERRORS,
             REGISTRY,
             SUBJECT,
@@ -90,6 +103,11 @@ public record RowSettings(
                 read.get(PARTITION_BY, PartitionField::parseAll).orElse(List.of()),
                 read.get(SORT_BY, SortField::parseAll).orElse(List.of()),
                 read.get(COLUMN_TYPES, RowSettings::types),
+                read.get(MISMATCHES, text -> text.oneOf(MismatchPolicy.class)),
+                read.get(EXCLUDE_FIELDS, RowSettings::columns).orElse(List.of()),
+                read.get(ROW_RETENTION_MS, text -> text.number(-1, Long.MAX_VALUE))
+                        .filter(ms -> ms >= 0)
+                        .map(Duration::ofMillis),
                 read.get(ERRORS, text -> text.oneOf(BadRecords.class)).orElse(BadRecords.table),
                 new RegistrySettings(read.get(REGISTRY, RegistrySettings::parse), subject, Optional.empty()),
                 read.get(FORMAT_VERSION, text -> (int) text.number(2, 3)).orElse(2),
@@ -132,6 +150,9 @@ public record RowSettings(
                 partitionBy,
                 sortBy,
                 columnTypes,
+                mismatches,
+                excludedFields,
+                rowRetention,
                 badRecords,
                 new RegistrySettings(registry.address(), registry.subject(), Optional.of(builtIn)),
                 formatVersion,

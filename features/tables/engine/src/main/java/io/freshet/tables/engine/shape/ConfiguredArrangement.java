@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.settings.PartitionField;
 import io.freshet.tables.engine.settings.PartitionField.Transform;
 import io.freshet.tables.engine.settings.RowSettings;
@@ -33,12 +34,16 @@ import org.slf4j.LoggerFactory;
 
 /** What {@code table.partition.by}, {@code table.sort.by} and {@code table.column.types} want. What is not set stays as it is. */
 public record ConfiguredArrangement(
-        List<PartitionField> partitionBy, List<SortField> sortBy, Optional<DeclaredTypes> types)
+        List<PartitionField> partitionBy,
+        List<SortField> sortBy,
+        Optional<DeclaredTypes> types,
+        Optional<MismatchPolicy> mismatches)
         implements Arrangement {
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredArrangement.class);
 
     public static Arrangement of(RowSettings settings) {
-        return new ConfiguredArrangement(settings.partitionBy(), settings.sortBy(), settings.columnTypes());
+        return new ConfiguredArrangement(
+                settings.partitionBy(), settings.sortBy(), settings.columnTypes(), settings.mismatches());
     }
 
     @Override
@@ -51,11 +56,15 @@ public record ConfiguredArrangement(
 
     @Override
     public boolean isIn(Table table) {
-        return hasTypes(table) && isPartitioned(table) && isSorted(table);
+        return hasTypes(table) && hasPolicy(table) && isPartitioned(table) && isSorted(table);
     }
 
     private boolean hasTypes(Table table) {
         return types.isEmpty() || types.get().text().equals(table.properties().get(DeclaredTypes.PROPERTY));
+    }
+
+    private boolean hasPolicy(Table table) {
+        return mismatches.isEmpty() || mismatches.get() == MismatchPolicy.of(table);
     }
 
     private boolean isPartitioned(Table table) {
@@ -100,6 +109,12 @@ public record ConfiguredArrangement(
                             type,
                             table.name(),
                             table.schema().findType(column)));
+        }
+        if (!hasPolicy(table)) {
+            transaction
+                    .updateProperties()
+                    .set(MismatchPolicy.PROPERTY, mismatches.orElseThrow().name())
+                    .commit();
         }
         if (!isPartitioned(table)) {
             partition(transaction);
