@@ -71,7 +71,7 @@ public enum CatalogRestriction {
                                 .allMatch(column -> table.schema().caseInsensitiveFindField(column) == null);
             case VERSION_3 -> TableUtil.formatVersion(table) >= 3;
             case EQUALITY_DELETES -> DeleteMode.of(table) == DeleteMode.keys;
-            case UUID_COLUMNS -> rows.columnTypes().equals(Optional.of(DeclaredTypes.of(table)));
+            case UUID_COLUMNS -> rows.declarations(table).equals(DeclaredTypes.of(table));
         };
     }
 

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.iceberg.types.Type;
@@ -24,8 +24,10 @@ final class DeclarationParser {
 
     private DeclarationParser() {}
 
-    /** @param declare gets each path with its type */
-    static void parse(String text, BiConsumer<String, DeclaredType> declare) {
+    /** @param type null for {@code FIELD:none} */
+    record Declaration(String path, @Nullable DeclaredType type, String text) {}
+
+    static void parse(String text, Consumer<Declaration> declare) {
         if (text.length() > MAX_LENGTH) {
             throw RecordErrors.because("it has more than " + MAX_LENGTH + " characters");
         }
@@ -40,7 +42,9 @@ final class DeclarationParser {
                 throw RecordErrors.because("the types in " + ColumnNames.KAFKA + " cannot be changed");
             }
             String type = unquoted(entry.substring(colon + 1).strip());
-            declare.accept(path, type(type.replaceAll("\\s", "").toLowerCase(Locale.ROOT), 1));
+            String name = type.replaceAll("\\s", "").toLowerCase(Locale.ROOT);
+            declare.accept(
+                    new Declaration(path, name.equals(DeclaredTypes.NO_DECLARATIONS) ? null : type(name, 1), entry));
         }
     }
 

@@ -3,10 +3,14 @@ package io.freshet.tables.engine.columns;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.columns.DeclarationParser.Declaration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
@@ -22,13 +26,17 @@ public final class DeclaredTypes {
     public static final String SETTING = "table.column.types";
     public static final String PROPERTY = "freshet.column-types";
 
-    /** The value that removes all declarations. */
+    /** The value that removes all declarations, and the type that removes those of one field. */
     static final String NO_DECLARATIONS = "none";
 
     public static final DeclaredTypes NONE = new DeclaredTypes(NO_DECLARATIONS);
 
     private final String text;
     private final Map<String, DeclaredTypes> below = new HashMap<>();
+
+    /** The parts of the text. Only the root has them. */
+    private final List<Declaration> declarations = new ArrayList<>();
+
     private @Nullable DeclaredType type;
 
     private DeclaredTypes(String text) {
@@ -41,8 +49,73 @@ public final class DeclaredTypes {
             return NONE;
         }
         DeclaredTypes root = new DeclaredTypes(text);
-        DeclarationParser.parse(text, root::declare);
+        DeclarationParser.parse(text, declaration -> {
+            root.declarations.add(declaration);
+            if (declaration.type() != null) {
+                root.declare(declaration.path(), declaration.type());
+            }
+        });
         return root;
+    }
+
+    /**
+     * These declarations followed by {@code later}. A declaration replaces those of its path, and those above or below it. The result
+     * keeps each {@code FIELD:none}, so it can be used as a setting.
+     */
+    public DeclaredTypes with(DeclaredTypes later) {
+        if (later.equals(NONE) || declarations.isEmpty()) {
+            return later;
+        }
+        List<Declaration> all = new ArrayList<>(declarations);
+        all.removeIf(earlier -> later.declarations.stream().anyMatch(next -> replaces(next, earlier)));
+        all.addAll(later.declarations);
+        return of(all);
+    }
+
+    private static boolean replaces(Declaration later, Declaration earlier) {
+        boolean areTypes = later.type() != null && earlier.type() != null;
+        return later.path().equals(earlier.path())
+                || (earlier.type() != null && isWithin(earlier.path(), later.path()))
+                || (areTypes && isWithin(later.path(), earlier.path()));
+    }
+
+    private static boolean isWithin(String path, String parent) {
+        return parent.equals("*") ? !(path + ".").startsWith(ColumnNames.KEY + ".") : path.startsWith(parent + ".");
+    }
+
+    /** The declarations that the table has after this setting is applied. They contain no {@code FIELD:none}. */
+    public DeclaredTypes mergedInto(Table table) {
+        DeclaredTypes stored;
+        try {
+            stored = of(table);
+        } catch (FreshetException e) {
+            stored = NONE; // the setting replaces an invalid property
+        }
+        if (stored.equals(this)) {
+            return stored;
+        }
+        List<Declaration> merged = stored.with(this).declarations.stream()
+                .filter(declaration -> declaration.type() != null)
+                .toList();
+        // Release 0.5.0 compares the text of the property with that of the setting.
+        if (!merged.isEmpty() && merged.equals(declarations)) {
+            return this;
+        }
+        return Set.copyOf(merged).equals(Set.copyOf(stored.declarations)) ? stored : of(merged);
+    }
+
+    private static DeclaredTypes of(List<Declaration> declarations) {
+        try {
+            return declarations.isEmpty()
+                    ? NONE
+                    : parse(declarations.stream().map(Declaration::text).collect(Collectors.joining(", ")));
+        } catch (FreshetException e) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Cannot add " + SETTING + " to the earlier declarations: " + e.getMessage()
+                            + "; remove some with FIELD:none",
+                    e);
+        }
     }
 
     private void declare(String path, DeclaredType declared) {

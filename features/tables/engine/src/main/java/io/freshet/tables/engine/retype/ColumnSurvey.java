@@ -107,7 +107,8 @@ public final class ColumnSurvey {
     }
 
     /** Finds the differences that the mapping and the declared types cause. */
-    static ColumnSurvey ofSample(Table table, RowSettings settings, DeclaredTypes declared) {
+    static ColumnSurvey ofSample(Table table, RowSettings settings) {
+        DeclaredTypes declared = settings.columnTypes().orElseGet(() -> DeclaredTypes.of(table));
         return new ColumnSurvey(table, settings, unpartitioned(settings, declared));
     }
 

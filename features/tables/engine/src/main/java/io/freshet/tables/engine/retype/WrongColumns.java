@@ -4,7 +4,6 @@ package io.freshet.tables.engine.retype;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.tables.api.WrongColumn;
-import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
@@ -54,7 +53,7 @@ public final class WrongColumns {
     /** The columns that contradict {@code table.column.types}. */
     public static List<ColumnChange> declared(Table table, RowSettings settings) {
         List<ColumnChange> changes = new ArrayList<>();
-        declarations(table, settings)
+        settings.declarations(table)
                 .conflicts(table)
                 .forEach((name, type) ->
                         changes.add(new ColumnChange(table.schema().findField(name), name, type)));
@@ -65,10 +64,6 @@ public final class WrongColumns {
                     !(layout.isKey(change.name().split("\\.", -1)[0]) ? layout.key() : layout.value()).hasColumns());
         }
         return changes;
-    }
-
-    private static DeclaredTypes declarations(Table table, RowSettings settings) {
-        return settings.columnTypes().orElseGet(() -> DeclaredTypes.of(table));
     }
 
     /** The findings that still apply. They outlive the records that showed them. */
@@ -96,7 +91,7 @@ public final class WrongColumns {
         try {
             String text = table.properties().get(PROPERTY);
             Findings found = text == null ? null : JSON.readValue(text, Findings.class);
-            String declarations = declarations(table, settings).text();
+            String declarations = settings.declarations(table).text();
             return Optional.ofNullable(found).filter(findings -> declarations.equals(findings.declarations()));
         } catch (JsonProcessingException e) {
             return Optional.empty(); // the next check replaces it
@@ -117,7 +112,7 @@ public final class WrongColumns {
             if (!layout.key().hasColumns() && !layout.value().hasColumns()) {
                 return;
             }
-            ColumnSurvey survey = ColumnSurvey.ofSample(table, settings, declarations(table, settings));
+            ColumnSurvey survey = ColumnSurvey.ofSample(table, settings);
             boolean hasRecords = sample(log, survey, true);
             if (hasRecords) {
                 sample(log, survey, false);
@@ -137,7 +132,7 @@ public final class WrongColumns {
                 .set(
                         PROPERTY,
                         JSON.writeValueAsString(new Findings(
-                                schemaId, declarations(table, settings).text(), List.copyOf(wrong.values()))))
+                                schemaId, settings.declarations(table).text(), List.copyOf(wrong.values()))))
                 .commit();
         if (!wrong.isEmpty()) {
             LOG.warn(

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.apache.iceberg.Table;
 
 /**
  * Settings for converting a topic's records to rows.
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * @param keyFormat if empty, the table's format, or {@link #newKeyFormat} for a new table; likewise {@code valueFormat}
  * @param keyColumns the columns that identify a row in upsert mode; if empty, the record's key is used
  * @param deletes for an upsert table; if empty, the table's setting is used
- * @param columnTypes if empty, the table's setting is used
+ * @param columnTypes are merged into those of the table; see {@link #declarations}
  * @param mismatches if empty, the table's setting is used
  * @param excludedFields the paths of the fields that are never written
  * @param rowRetention the age at which rows expire; if empty, they are kept
@@ -125,6 +126,11 @@ public record RowSettings(
         boolean isLikeValues = envelope == Envelope.debezium_unwrapped
                 || (envelope == Envelope.debezium && mode == TableMode.upsert && keyColumns.isEmpty());
         return keyFormat.or(() -> isLikeValues ? valueFormat : Optional.empty()).orElse(ColumnFormat.raw);
+    }
+
+    /** The declarations that the table stores, with those of the settings. */
+    public DeclaredTypes declarations(Table table) {
+        return columnTypes.map(types -> types.mergedInto(table)).orElseGet(() -> DeclaredTypes.of(table));
     }
 
     /** Whether the settings choose a format whose schemas are in a registry. */

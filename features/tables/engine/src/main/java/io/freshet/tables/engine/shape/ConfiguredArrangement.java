@@ -60,7 +60,11 @@ public record ConfiguredArrangement(
     }
 
     private boolean hasTypes(Table table) {
-        return types.isEmpty() || types.get().text().equals(table.properties().get(DeclaredTypes.PROPERTY));
+        return types.isEmpty()
+                || types.get()
+                        .mergedInto(table)
+                        .text()
+                        .equals(table.properties().get(DeclaredTypes.PROPERTY));
     }
 
     private boolean hasPolicy(Table table) {
@@ -96,7 +100,7 @@ public record ConfiguredArrangement(
     public void applyTo(Transaction transaction) {
         Table table = transaction.table();
         if (!hasTypes(table)) {
-            DeclaredTypes declared = types.orElseThrow();
+            DeclaredTypes declared = types.orElseThrow().mergedInto(table);
             transaction
                     .updateProperties()
                     .set(DeclaredTypes.PROPERTY, declared.text())
