@@ -102,6 +102,22 @@ class QueryTest {
     }
 
     @Test
+    void variantsAreReadWithTheirFields() throws IOException {
+        orders.settings.put("table.format.version", "3");
+        orders.settings.put("table.column.types", "v:variant, s.v:variant, all:list<variant>, by:map<string,variant>");
+        orders.topic.add(0, "k", "{\"s\": {\"n\": 1}}");
+        orders.publish(warehouse);
+        orders.topic.add(0, "k", """
+                {"v": {"a": [1, "ü", null], "b": 2.5}, "s": {"v": true}, "all": [1, {}], "by": {"x": [2]}}""");
+        orders.publish(warehouse);
+        orders.table(warehouse).updateSchema().renameColumn("s.v", "w").commit();
+
+        assertThat(query("""
+                select v::json, v.b::double + 1, s.w, "all"[2]::json, "by"['x']::json from orders order by _kafka.offset"""))
+                .containsExactly("null|null|null|null|null", "{\"a\":[1,\"ü\",null],\"b\":2.5}|3.5|true|{}|[2]");
+    }
+
+    @Test
     void aUniqueNameNeedsNoNamespace() throws IOException {
         for (String name : List.of("staging.eu.sales", "staging.twice", "other.twice")) {
             warehouse.openOrCreate(TableName.parse(name), ColumnFormat.raw, ColumnFormat.raw);

@@ -103,6 +103,18 @@ class SplitRoundsTest {
     }
 
     @Test
+    void aVariantKeepsItsValueAcrossWriters() throws IOException {
+        orders.settings.putAll(Map.of("table.format.version", "3", "table.column.types", "body:variant"));
+        beginWithTwoRows();
+        change(0, "u", "'id':1,'body':'__debezium_unavailable_value'");
+        change(1, "u", "'id':3,'body':{'a':[3]}");
+        publish();
+
+        assertEquals(List.of("[id=1, body=\"one\"]", "[id=3, body={\"a\":[3]}]"), fields());
+        assertEquals(List.of(), orders.check(warehouse).findings());
+    }
+
+    @Test
     void changeEventsOfDifferentPartitionsAreWrittenTogether() throws IOException {
         beginWithTwoRows();
         change(0, "u", "'id':1,'body':'__debezium_unavailable_value'");

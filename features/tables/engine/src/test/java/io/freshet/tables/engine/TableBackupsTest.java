@@ -136,6 +136,19 @@ class TableBackupsTest {
         }
     }
 
+    @Test
+    void variantsAreRestored() throws IOException {
+        Map<String, String> settings = Map.of("table.format.version", "3", "table.column.types", "*:variant");
+        Cluster original = new Cluster("original", settings);
+        original.publish(0);
+        List<String> content = original.content();
+
+        Cluster restored = new Cluster("restored", settings);
+        restored.restore(original, 5);
+
+        assertThat(restored.content()).isEqualTo(content).contains("0/0 [_key=own0, value={\"batch\":0}]");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "append, , 2, 3",

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine;
 
+import io.freshet.tables.engine.columns.JsonText;
+import io.freshet.tables.engine.columns.VariantValues;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.variants.Variant;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a table as texts, by partition and offset, each as often as it is there. */
@@ -68,10 +73,23 @@ public final class TableRows {
             Object value = record.get(i);
             // Iceberg's reader adds the position to the rows of files that have position deletes.
             if (value != null && !name.equals("_kafka") && !name.equals("_pos")) {
-                fields.add(name + "=" + (value instanceof Record nested ? fields(nested) : value));
+                fields.add(name + "=" + (value instanceof Record nested ? fields(nested) : withoutVariants(value)));
             }
         }
         return fields.toString();
+    }
+
+    /** Replaces variants with their JSON. */
+    private static @Nullable Object withoutVariants(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            Map<Object, @Nullable Object> entries = new LinkedHashMap<>();
+            map.forEach((key, one) -> entries.put(key, withoutVariants(one)));
+            return entries;
+        }
+        if (value instanceof List<?> list) {
+            return list.stream().map(TableRows::withoutVariants).toList();
+        }
+        return value instanceof Variant variant ? JsonText.of(VariantValues.decode(variant)) : value;
     }
 
     private static @Nullable String text(@Nullable Object value) {

@@ -23,6 +23,7 @@ public final class ColumnNames {
     public static final String KAFKA = "_kafka";
     public static final String KEY = "_key";
 
+    private static final String WHOLE_VALUE = "value";
     private static final Pattern UNUSUAL = Pattern.compile("[^a-z0-9_]");
 
     private final boolean isLowercase;
@@ -105,7 +106,9 @@ public final class ColumnNames {
                                 + " characters; keep its parent as a map or as JSON text with "
                                 + DeclaredTypes.SETTING);
             }
-            String name = preferred(Text.requireWhole(field, path), isLowercase);
+            boolean isWhole =
+                    path.equals(DeclaredTypes.WHOLE) && struct.declared().isWhole();
+            String name = isWhole ? WHOLE_VALUE : preferred(Text.requireWhole(field, path), isLowercase);
             String stem = name.replace('.', '_');
             while (!isFree(name, type)) {
                 name = stem + "_" + suffixes.merge(lower(stem), 1, Integer::sum);

@@ -20,7 +20,7 @@ final class DeclarationParser {
     private static final Pattern DECIMAL = Pattern.compile("(?:decimal|numeric)\\((\\d{1,3})(?:,(\\d{1,3}))?\\)");
     private static final Pattern TIME = Pattern.compile("(date|time|timestamp|timestamptz)(?:\\((\\w*)\\))?");
     private static final String HELP = "; the types are boolean, int, long, float, double, decimal(P,S), string, json,"
-            + " binary, uuid, date, time, timestamp, timestamptz, list<TYPE> and map<TYPE,TYPE>";
+            + " variant, binary, uuid, date, time, timestamp, timestamptz, list<TYPE> and map<TYPE,TYPE>";
 
     private DeclarationParser() {}
 
@@ -130,6 +130,7 @@ final class DeclarationParser {
             case "double" -> Types.DoubleType.get();
             case "string", "text", "varchar", "json" -> Types.StringType.get();
             case "binary", "bytes" -> Types.BinaryType.get();
+            case "variant" -> Types.VariantType.get();
             case "uuid" -> Types.UUIDType.get();
             default -> decimal(text);
         };

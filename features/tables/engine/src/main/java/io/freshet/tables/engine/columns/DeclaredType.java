@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeclaredType(
         Type type, boolean isJson, @Nullable ChronoUnit unit) {
+    /** Whether it is {@code variant} or {@code json}. */
+    boolean holdsAnyValue() {
+        return type.isVariantType() || (isJson && type.isPrimitiveType());
+    }
+
     /** Whether a column has this type. The text of a list or map type leaves out the ids. */
     boolean matches(Type column) {
         return type.toString().equals(column.toString());

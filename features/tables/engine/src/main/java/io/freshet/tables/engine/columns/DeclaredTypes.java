@@ -26,6 +26,9 @@ public final class DeclaredTypes {
     public static final String SETTING = "table.column.types";
     public static final String PROPERTY = "freshet.column-types";
 
+    /** The path of the whole value. */
+    public static final String WHOLE = "*";
+
     /** The value that removes all declarations, and the type that removes those of one field. */
     static final String NO_DECLARATIONS = "none";
 
@@ -155,6 +158,12 @@ public final class DeclaredTypes {
     public boolean contains(Type.TypeID id) {
         return (type != null && TypeUtil.find(type.type(), part -> part.typeId() == id) != null)
                 || below.values().stream().anyMatch(field -> field.contains(id));
+    }
+
+    /** Whether the whole value goes into one column. With other types, {@value #WHOLE} is the name of a field. */
+    public boolean isWhole() {
+        DeclaredType whole = below.getOrDefault(WHOLE, NONE).type;
+        return whole != null && whole.holdsAnyValue();
     }
 
     /** Null if this field itself is not declared. */

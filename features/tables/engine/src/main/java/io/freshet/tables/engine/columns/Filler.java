@@ -33,6 +33,7 @@ abstract class Filler {
                         of(type.asMapType().fields().get(1), path, below, names, rules),
                         ColumnRules.DEFAULT);
             case DATE, TIME, TIMESTAMP -> new TimeFiller(type, path, null, years(rules));
+            case VARIANT -> new VariantFiller(path, rules);
             default -> new SimpleFiller(type, path, column.fieldId() < 0, false);
         };
     }
@@ -48,6 +49,7 @@ abstract class Filler {
                         ofDeclared(type.asMapType().valueType(), path, declared, rules),
                         rules);
             case DATE, TIME, TIMESTAMP -> new TimeFiller(type, path, declared.unit(), years(rules));
+            case VARIANT -> new VariantFiller(path, rules);
             default -> new DeclaredFiller(type, path, declared.isJson(), rules);
         };
     }

@@ -312,6 +312,7 @@ public final class TypeMerge {
             Type have = column.type();
             DeclaredType declared = place.declared().type();
             if ((have.isPrimitiveType() && (have.equals(wanted) || have.equals(rules.columnType(wanted))))
+                    || have.isVariantType()
                     || (declared != null && declared.matches(have))) {
                 return have;
             }

@@ -59,6 +59,11 @@ final class RowColumns {
     /** The value as it goes into the columns that other schemas have created. Pass the result to {@link #fit}. */
     @Nullable
     DecodedValue placed(@Nullable DecodedValue value) {
+        if (value != null
+                && layout.value().hasColumns()
+                && layout.rules().declared().isWhole()) {
+            return WholeValue.asField(value, layout.value());
+        }
         return value == null ? null : placements.place(value, layout);
     }
 

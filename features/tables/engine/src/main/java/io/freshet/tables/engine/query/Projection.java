@@ -136,6 +136,8 @@ final class Projection {
                 List<FileColumn> sides = file.children().get(0).children();
                 return isSame(type.asMapType().keyType(), sides.get(0))
                         && isSame(type.asMapType().valueType(), sides.get(1));
+            case VARIANT:
+                return true;
             default:
                 return Sql.type(type).equals(file.type());
         }

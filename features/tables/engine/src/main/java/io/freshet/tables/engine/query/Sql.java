@@ -38,6 +38,7 @@ final class Sql {
             case TIMESTAMP_NANO ->
                 ((TimestampNanoType) type).shouldAdjustToUTC() ? "TIMESTAMP WITH TIME ZONE" : "TIMESTAMP_NS";
             case STRING -> "VARCHAR";
+            case VARIANT -> "VARIANT";
             case UUID -> "UUID";
             case DECIMAL -> "DECIMAL(" + ((DecimalType) type).precision() + "," + ((DecimalType) type).scale() + ")";
             case STRUCT ->

@@ -16,20 +16,21 @@ import java.util.stream.Stream;
  *
  * @param plain tables of format version 2 without deletes
  * @param version3 tables of format version 3, including deletion vectors
+ * @param variant tables that have a variant column, or had one in a schema that they still keep
  */
-record EngineSupport(String name, Level plain, Level equality, Level positions, Level version3) {
+record EngineSupport(String name, Level plain, Level equality, Level positions, Level version3, Level variant) {
     static final List<EngineSupport> ALL = List.of(
-            new EngineSupport("freshet query", TESTED, TESTED, TESTED, TESTED),
-            new EngineSupport("Spark", TESTED, TESTED, TESTED, TESTED),
-            new EngineSupport("PyIceberg", TESTED, UNABLE, TESTED, TESTED),
-            new EngineSupport("Polars", TESTED, UNABLE, UNABLE, TESTED),
-            new EngineSupport("Trino", TESTED, TESTED, DOCUMENTED, UNKNOWN),
-            new EngineSupport("ClickHouse (if the columns never changed)", TESTED, UNABLE, TESTED, UNABLE),
-            new EngineSupport("DuckDB", DOCUMENTED, DOCUMENTED, DOCUMENTED, DOCUMENTED),
-            new EngineSupport("Snowflake", DOCUMENTED, UNABLE, DOCUMENTED, DOCUMENTED),
-            new EngineSupport("Databricks", DOCUMENTED, UNABLE, UNABLE, DOCUMENTED),
-            new EngineSupport("Athena", DOCUMENTED, DOCUMENTED, DOCUMENTED, UNABLE),
-            new EngineSupport("Redshift", DOCUMENTED, UNKNOWN, DOCUMENTED, DOCUMENTED));
+            new EngineSupport("freshet query", TESTED, TESTED, TESTED, TESTED, TESTED),
+            new EngineSupport("Spark", TESTED, TESTED, TESTED, TESTED, TESTED),
+            new EngineSupport("PyIceberg", TESTED, UNABLE, TESTED, TESTED, UNABLE),
+            new EngineSupport("Polars", TESTED, UNABLE, UNABLE, TESTED, UNABLE),
+            new EngineSupport("Trino", TESTED, TESTED, DOCUMENTED, UNKNOWN, UNKNOWN),
+            new EngineSupport("ClickHouse (if the columns never changed)", TESTED, UNABLE, TESTED, UNABLE, UNABLE),
+            new EngineSupport("DuckDB", DOCUMENTED, DOCUMENTED, DOCUMENTED, DOCUMENTED, UNKNOWN),
+            new EngineSupport("Snowflake", DOCUMENTED, UNABLE, DOCUMENTED, DOCUMENTED, DOCUMENTED),
+            new EngineSupport("Databricks", DOCUMENTED, UNABLE, UNABLE, DOCUMENTED, DOCUMENTED),
+            new EngineSupport("Athena", DOCUMENTED, DOCUMENTED, DOCUMENTED, UNABLE, UNABLE),
+            new EngineSupport("Redshift", DOCUMENTED, UNKNOWN, DOCUMENTED, DOCUMENTED, UNKNOWN));
 
     /** From best to worst. */
     enum Level {
@@ -39,17 +40,17 @@ record EngineSupport(String name, Level plain, Level equality, Level positions, 
         UNABLE
     }
 
-    /** The names of the engines whose worst level for this format version and these deletes is {@code level}. */
-    static List<String> at(Level level, int formatVersion, Set<DeleteKind> deletes) {
+    /** The names of the engines whose worst level for this format version, these columns and these deletes is {@code level}. */
+    static List<String> at(Level level, int formatVersion, boolean hasVariants, Set<DeleteKind> deletes) {
         return ALL.stream()
-                .filter(engine -> engine.level(formatVersion, deletes) == level)
+                .filter(engine -> engine.level(formatVersion, hasVariants, deletes) == level)
                 .map(EngineSupport::name)
                 .toList();
     }
 
-    private Level level(int formatVersion, Set<DeleteKind> deletes) {
+    private Level level(int formatVersion, boolean hasVariants, Set<DeleteKind> deletes) {
         return Stream.concat(
-                        Stream.of(formatVersion < 3 ? plain : version3),
+                        Stream.of(formatVersion < 3 ? plain : version3, hasVariants ? variant : TESTED),
                         deletes.stream().map(this::level))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();

@@ -21,6 +21,8 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
 
 /** Finds out which engines can read a table, from its metadata. Calls block. Thread-safe. */
 public final class ReaderSurvey {
@@ -35,14 +37,16 @@ public final class ReaderSurvey {
         Set<DeleteKind> present = present(table, version);
         Set<DeleteKind> all = EnumSet.copyOf(present);
         next.ifPresent(all::add);
+        boolean hasVariants = table.schemas().values().stream()
+                .anyMatch(schema -> TypeUtil.find(schema, Type::isVariantType) != null);
         return new TableReaders(
                 version,
                 next.map(DeleteKind::text).orElse(""),
                 present.stream().map(DeleteKind::text).toList(),
-                EngineSupport.at(Level.TESTED, version, all),
-                EngineSupport.at(Level.DOCUMENTED, version, all),
-                EngineSupport.at(Level.UNKNOWN, version, all),
-                EngineSupport.at(Level.UNABLE, version, all),
+                EngineSupport.at(Level.TESTED, version, hasVariants, all),
+                EngineSupport.at(Level.DOCUMENTED, version, hasVariants, all),
+                EngineSupport.at(Level.UNKNOWN, version, hasVariants, all),
+                EngineSupport.at(Level.UNABLE, version, hasVariants, all),
                 next.isPresent() && all.contains(DeleteKind.EQUALITY)
                         ? "bin/freshet table convert " + name.option(topic)
                         : "");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which query engines can read a table, given its format version and its kinds of delete files. */
+/** Which query engines can read a table, given its format version, its column types and its kinds of delete files. */
 @NullMarked
 package io.freshet.tables.engine.readers;
 

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Type;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ColumnSurvey {
     private static final String ID = "survey";
+
+    /** Of the two tables. It allows all types. */
+    private static final String FORMAT_VERSION = "3";
 
     private final Side before;
     private final Side after;
@@ -67,6 +71,7 @@ public final class ColumnSurvey {
             properties.keySet().removeAll(ColumnAliases.PROPERTIES);
             properties.keySet().removeAll(TypeMapping.V2.properties().keySet());
             properties.putAll(mapping.properties());
+            properties.put(TableProperties.FORMAT_VERSION, FORMAT_VERSION);
             if (mapping == TypeMapping.V1) {
                 properties.remove(DeclaredTypes.PROPERTY);
             }
@@ -129,6 +134,8 @@ public final class ColumnSurvey {
         return RowSettings.of(Map.of(
                 RowSettings.COLUMN_TYPES,
                 declared.text(),
+                RowSettings.FORMAT_VERSION,
+                FORMAT_VERSION,
                 RowSettings.MODE,
                 settings.mode().name(),
                 RowSettings.KEY_COLUMNS,

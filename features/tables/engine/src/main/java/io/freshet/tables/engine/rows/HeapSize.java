@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
 import org.apache.iceberg.StructLike;
+import org.apache.iceberg.variants.Variant;
+import org.apache.iceberg.variants.VariantMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ public final class HeapSize {
 
     /** The objects of one header. */
     private static final long HEADER_BYTES = 128;
+
+    /** The buffers and the index of a serialized variant. */
+    private static final long VARIANT_BYTES = 256;
 
     private HeapSize() {}
 
@@ -42,8 +47,15 @@ public final class HeapSize {
             }
         } else if (value instanceof Map<?, ?> map) {
             bytes += map.size() * OBJECT_BYTES + of(map.keySet()) + of(map.values());
+        } else if (value instanceof Variant variant) {
+            bytes += VARIANT_BYTES + variant.value().sizeInBytes() + sizeBytes(variant.metadata());
         }
         return bytes;
+    }
+
+    /** A dictionary retains its keys as strings. */
+    private static long sizeBytes(VariantMetadata keys) {
+        return 2L * keys.sizeInBytes() + OBJECT_BYTES * keys.dictionarySize();
     }
 
     /** The key, the value and the headers of a record. */

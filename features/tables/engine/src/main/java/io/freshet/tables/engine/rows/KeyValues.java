@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.rows;
 
+import io.freshet.tables.engine.columns.VariantValues;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.util.ByteBuffers;
+import org.apache.iceberg.variants.Variant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,8 @@ final class KeyValues {
             Map<@Nullable Object, @Nullable Object> entries = new HashMap<>();
             map.forEach((key, one) -> entries.put(comparable(key), comparable(one)));
             return entries;
+        } else if (value instanceof Variant variant) {
+            return comparable(VariantValues.comparable(variant));
         }
         return value;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.rows;
 
+import io.freshet.tables.engine.columns.VariantValues;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.util.ByteBuffers;
+import org.apache.iceberg.variants.Variant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +95,9 @@ public final class RowDigest {
         }
         if (value instanceof Map<?, ?> map) {
             return ofMap(map);
+        }
+        if (value instanceof Variant variant) {
+            return of(VariantValues.comparable(variant));
         }
         return value instanceof byte[] fixed ? addArray(START, fixed) : addBytes(START, value);
     }

@@ -2,6 +2,8 @@
 package io.freshet.tables.engine.service;
 
 import io.freshet.tables.api.TableSample;
+import io.freshet.tables.engine.columns.JsonText;
+import io.freshet.tables.engine.columns.VariantValues;
 import io.freshet.tables.engine.rows.DeletedRows;
 import io.freshet.tables.engine.rows.FileRows;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.ByteBuffers;
+import org.apache.iceberg.variants.Variant;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -118,6 +121,8 @@ final class TableSampler {
                     .collect(Collectors.joining(", ", "{", "}"));
         } else if (value instanceof ByteBuffer bytes) {
             text = binary(bytes);
+        } else if (value instanceof Variant variant) {
+            text = JsonText.of(VariantValues.decode(variant));
         } else if (value instanceof BigDecimal number) {
             text = number.toPlainString();
         } else {

@@ -4,8 +4,10 @@ package io.freshet.tables.engine.settings;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryTransport;
+import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.MismatchPolicy;
+import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.types.Type.TypeID;
 
 /**
  * Settings for converting a topic's records to rows.
@@ -192,6 +195,23 @@ public record RowSettings(
             throw rejected((keyColumns.isEmpty() ? DELETES : KEY_COLUMNS) + " applies only to upsert tables; set "
                     + MODE + " to upsert");
         }
+        columnTypes.ifPresent(this::requireFitting);
+    }
+
+    private void requireFitting(DeclaredTypes declared) {
+        if (formatVersion < 3 && declared.contains(TypeID.VARIANT)) {
+            throw rejected("The type variant in " + COLUMN_TYPES + " requires Iceberg's format version 3; set "
+                    + FORMAT_VERSION + " to 3, or declare json instead, which more engines can read");
+        }
+        if (declared.isWhole() && !keyColumns.stream().allMatch(RowSettings::isBesideValue)) {
+            throw rejected(COLUMN_TYPES + " stores the whole value in one column, so " + KEY_COLUMNS
+                    + " cannot refer to its fields; use the record key, or declare single fields instead of "
+                    + DeclaredTypes.WHOLE);
+        }
+    }
+
+    private static boolean isBesideValue(String column) {
+        return RowFiller.isWithin(column, ColumnNames.KEY) || RowFiller.isWithin(column, ColumnNames.KAFKA);
     }
 
     private static FreshetException rejected(String why) {

@@ -20,6 +20,7 @@ import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,23 @@ class ReaderSurveyTest {
             assertThat(readers.unable()).isEmpty();
             assertThat(readers.unknown()).isEmpty();
             assertThat(readers.documented()).contains("Snowflake", "Databricks", "Athena");
+        }
+    }
+
+    @Test
+    void aVariantColumnCountsAsLongAsASchemaHasIt() {
+        try (Warehouse warehouse = Warehouse.create(directory)) {
+            Table table = create(warehouse, "append");
+            table.updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
+            assertThat(survey.of(table, NAME, "orders").tested()).contains("PyIceberg", "Polars");
+
+            table.updateSchema()
+                    .addColumn("payloads", Types.ListType.ofOptional(0, Types.VariantType.get()))
+                    .commit();
+            table.updateSchema().deleteColumn("payloads").commit();
+            TableReaders readers = survey.of(table, NAME, "orders");
+            assertThat(readers.tested()).containsExactly("freshet query", "Spark");
+            assertThat(readers.unable()).contains("PyIceberg", "Polars");
         }
     }
 

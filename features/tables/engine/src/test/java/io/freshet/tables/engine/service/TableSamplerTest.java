@@ -8,6 +8,10 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.iceberg.types.Types;
+import org.apache.iceberg.variants.ShreddedObject;
+import org.apache.iceberg.variants.Variant;
+import org.apache.iceberg.variants.VariantMetadata;
+import org.apache.iceberg.variants.Variants;
 import org.junit.jupiter.api.Test;
 
 class TableSamplerTest {
@@ -28,6 +32,14 @@ class TableSamplerTest {
     void numbersKeepAllDigits() {
         assertThat(TableSampler.text(List.of(Long.MAX_VALUE, new BigDecimal("0.00000000"))))
                 .isEqualTo("[9223372036854775807, 0.00000000]");
+    }
+
+    @Test
+    void aVariantIsShownAsJson() {
+        VariantMetadata keys = Variants.metadata("a");
+        ShreddedObject object = Variants.object(keys);
+        object.put("a", Variants.of("b"));
+        assertThat(TableSampler.text(List.of(Variant.of(keys, object)))).isEqualTo("[{\"a\":\"b\"}]");
     }
 
     @Test
