@@ -67,7 +67,15 @@ abstract class Filler {
         if (value instanceof InexactValue inexact) {
             return fillInexact(inexact, exact);
         }
+        if (value instanceof EmbeddedJson json) {
+            return fillEmbedded(json, exact);
+        }
         return value == null ? null : fillPresent(value, exact);
+    }
+
+    @Nullable
+    Object fillEmbedded(EmbeddedJson value, ExactValues exact) {
+        return fill(value.text(), exact);
     }
 
     @Nullable

@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class VariantFiller extends Filler {
     private final TimeFiller instants;
     private final TimeFiller localTimes;
 
+    /** Of the current value, which is traversed twice. */
+    private final Map<EmbeddedJson, @Nullable Object> parsed = new HashMap<>();
+
     /** The keys of the previous value, and their dictionary. The next value usually has the same ones. */
     private Set<String> keys = Set.of();
 
@@ -46,9 +50,21 @@ final class VariantFiller extends Filler {
         localTimes = new TimeFiller(Types.TimestampType.withoutZone(), path, null, TimeFiller.SQL_YEARS);
     }
 
+    @Override
+    @Nullable
+    Object fillEmbedded(EmbeddedJson value, ExactValues exact) {
+        return fill(parse(value), exact);
+    }
+
+    private @Nullable Object parse(EmbeddedJson json) {
+        Text.requireWhole(json.text(), path);
+        return json.parse();
+    }
+
     /** The result is serialized, because it then takes a fraction of the heap. */
     @Override
     Variant fillPresent(Object value, ExactValues exact) {
+        parsed.clear();
         useKeysOf(value);
         VariantValue tree = convert(value, exact);
         ByteBuffer bytes = ByteBuffer.allocate(tree.sizeInBytes()).order(ByteOrder.LITTLE_ENDIAN);
@@ -69,6 +85,11 @@ final class VariantFiller extends Filler {
     private void addKeys(@Nullable Object value, Set<String> found) {
         if (value instanceof InexactValue inexact) {
             addKeys(inexact.nearest(), found);
+        } else if (value instanceof EmbeddedJson json) {
+            parsed.put(json, parse(json));
+            addKeys(parsed.get(json), found);
+        } else if (value instanceof UnionBranch branch) {
+            addKeys(branch.value(), found);
         } else if (value instanceof Map<?, ?> fields) {
             fields.forEach((key, field) -> {
                 found.add(name(fields, key));
@@ -91,6 +112,8 @@ final class VariantFiller extends Filler {
             case String text -> Variants.of(Text.requireWhole(text, path));
             case Boolean flag -> Variants.of(flag.booleanValue());
             case Number number -> VariantNumbers.of(number, exact);
+            case EmbeddedJson json -> convert(parsed.get(json), exact);
+            case UnionBranch branch -> convert(branch.value(), exact);
             case Map<?, ?> fields -> object(fields, exact);
             case List<?> elements -> array(elements, exact);
             case ByteBuffer bytes -> Variants.of(bytes);

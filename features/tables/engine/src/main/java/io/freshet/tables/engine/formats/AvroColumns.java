@@ -4,6 +4,7 @@ package io.freshet.tables.engine.formats;
 import io.freshet.schemas.formats.avro.AvroInput;
 import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
+import io.freshet.tables.engine.columns.UnionBranch;
 import io.freshet.tables.engine.columns.ValueSchema;
 import io.freshet.tables.engine.columns.ValueSchema.Declaration;
 import io.freshet.tables.engine.columns.ValueSchema.Source;
@@ -103,7 +104,7 @@ final class AvroColumns {
 
     private Node record(Schema schema, int depth) {
         if (!enclosing.add(schema.getFullName())) {
-            return new Node(Types.StringType.get(), input -> recursive.read(schema, input));
+            return new Node(Types.StringType.get(), input -> new EmbeddedText(recursive.read(schema, input)));
         }
         List<Set<String>> formerNames = fieldAliases.computeIfAbsent(
                 schema.getFullName(),
@@ -188,7 +189,7 @@ final class AvroColumns {
         }
         List<Node> valued = all.stream().filter(node -> node.type() != null).toList();
         if (valued.size() > 1) {
-            return struct(all, branchNames(branches));
+            return struct(all, branches);
         }
         Reader reader = choice(all.stream().map(Node::reader).toList());
         return valued.isEmpty()
@@ -202,7 +203,8 @@ final class AvroColumns {
         return new Node(null, constant(record, value));
     }
 
-    private Node struct(List<Node> nodes, List<String> names) {
+    private Node struct(List<Node> nodes, List<Schema> branches) {
+        List<String> names = branchNames(branches);
         List<NestedField> columns = new ArrayList<>();
         List<Reader> readers = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
@@ -212,11 +214,17 @@ final class AvroColumns {
                 readers.add(node.reader());
             } else {
                 columns.add(NestedField.optional(declare(name, Set.of(), node), name, node.type()));
-                readers.add(
-                        input -> Collections.singletonMap(name, node.reader().read(input)));
+                readers.add(branch(name, branches.get(i), node.reader()));
             }
         }
         return new Node(StructType.of(columns), choice(readers), "union", true);
+    }
+
+    /** The name of a record is information, because two records can have the same fields. */
+    private static Reader branch(String name, Schema type, Reader reader) {
+        return type.getType() == Schema.Type.RECORD
+                ? input -> Collections.singletonMap(name, reader.read(input))
+                : input -> new UnionBranch(name, reader.read(input));
     }
 
     private static Reader choice(List<Reader> branches) {

@@ -30,7 +30,8 @@ record JsonSchemaColumn(@Nullable Type type, @Nullable Function<Object, @Nullabl
     static final JsonSchemaColumn BOOLEAN = new JsonSchemaColumn(Types.BooleanType.get(), null);
     static final JsonSchemaColumn NUMBER = new JsonSchemaColumn(Types.DoubleType.get(), null);
     static final JsonSchemaColumn INTEGER = new JsonSchemaColumn(Types.LongType.get(), null);
-    static final JsonSchemaColumn JSON_TEXT = new JsonSchemaColumn(Types.StringType.get(), JsonText::of);
+    static final JsonSchemaColumn JSON_TEXT =
+            new JsonSchemaColumn(Types.StringType.get(), value -> new EmbeddedText(JsonText.of(value)));
 
     private static final JsonSchemaColumn STRING = new JsonSchemaColumn(Types.StringType.get(), null);
     private static final JsonSchemaColumn TIMESTAMP =

@@ -9,10 +9,10 @@ import io.freshet.schemas.formats.json.JsonShape.Part;
 import io.freshet.schemas.formats.json.JsonShapes;
 import io.freshet.tables.engine.columns.InexactValue;
 import io.freshet.tables.engine.columns.JsonText;
+import io.freshet.tables.engine.columns.UnionBranch;
 import io.freshet.tables.engine.columns.ValueSchema.Declaration;
 import io.freshet.tables.engine.columns.ValueSchema.Source;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -167,8 +167,7 @@ final class JsonSchemaColumns {
         return new JsonSchemaColumn(Types.StructType.of(fields), value -> {
             for (Map.Entry<String, JsonSchemaColumn> branch : branches.entrySet()) {
                 if (hasType(value, branch.getKey())) {
-                    return Collections.singletonMap(
-                            branch.getKey(), branch.getValue().convert(value));
+                    return new UnionBranch(branch.getKey(), branch.getValue().convert(value));
                 }
             }
             return withoutColumn(value);

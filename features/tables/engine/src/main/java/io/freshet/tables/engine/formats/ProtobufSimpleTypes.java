@@ -81,7 +81,8 @@ record ProtobufSimpleTypes(ProtobufMessages messages, TypeMapping mapping) {
 
     /** Any message as JSON text. */
     ProtobufColumn json() {
-        return new ProtobufColumn(Types.StringType.get(), (value, counter) -> json((Message) value, counter));
+        return new ProtobufColumn(
+                Types.StringType.get(), (value, counter) -> new EmbeddedText(json((Message) value, counter)));
     }
 
     /** Keeps the whole message as text if it has unknown fields, for which {@code value} has no room. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.rows;
 
+import io.freshet.tables.engine.columns.EmbeddedJson;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
@@ -47,6 +48,8 @@ public final class HeapSize {
             }
         } else if (value instanceof Map<?, ?> map) {
             bytes += map.size() * OBJECT_BYTES + of(map.keySet()) + of(map.values());
+        } else if (value instanceof EmbeddedJson json) {
+            bytes += of(json.text());
         } else if (value instanceof Variant variant) {
             bytes += VARIANT_BYTES + variant.value().sizeInBytes() + sizeBytes(variant.metadata());
         }
