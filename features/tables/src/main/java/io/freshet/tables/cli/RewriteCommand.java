@@ -13,10 +13,13 @@ import io.freshet.tables.api.WrongColumn;
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.repair.Rewrite;
+import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.topic.ConsumerLog;
 import io.freshet.tables.engine.topic.TopicLog;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +36,8 @@ import picocli.CommandLine.Option;
         name = "rewrite",
         description = {
             "Replaces the columns that have wrong types and re-creates all rows from the topic, in one commit."
-                    + " Rows whose records the topic has deleted are kept. Publishing continues during the rewrite.",
+                    + " Rows whose records the topic has deleted are kept. Publishing continues during the rewrite."
+                    + " --column-types adds to the types that are declared for the table.",
             "Preview the effect with --dry-run first. If the command is stopped or killed, the table is unchanged."
         },
         mixinStandardHelpOptions = true,
@@ -90,7 +94,9 @@ final class RewriteCommand implements Callable<Integer> {
                 return run(warehouse, name, rows.settings(), RegistryOptions::requireUrl);
             }
         }
-        if (table != null || !rows.settings().equals(rows.registry.settings())) {
+        Map<String, String> options = rows.settings();
+        String types = options.remove(RowSettings.COLUMN_TYPES);
+        if (table != null || !options.equals(rows.registry.settings())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The cluster's tables are rewritten with the configuration of their topic; change that with"
@@ -111,9 +117,30 @@ final class RewriteCommand implements Callable<Integer> {
             return run(
                     warehouse.forTopic(source),
                     name,
-                    source.settings(),
+                    types == null ? source.settings() : withTypes(source, types),
                     settings -> builtIn.addTo(settings, topic.settings()));
         }
+    }
+
+    /** The table stores these declarations. The topic's setting is applied after them, so it must not contradict them. */
+    private static Map<String, String> withTypes(TopicTable source, String types) {
+        DeclaredTypes added = RowSettings.of(Map.of(RowSettings.COLUMN_TYPES, types))
+                .columnTypes()
+                .orElse(null);
+        DeclaredTypes setting =
+                TopicRepair.settings(source).rows().columnTypes().orElse(null);
+        if (added == null) {
+            return source.settings();
+        }
+        if (setting != null && setting.conflictsWith(added)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "--column-types contradicts the topic's " + RowSettings.COLUMN_TYPES + "=" + setting
+                            + "; change that setting with kafka-configs.sh, and run the command without the option");
+        }
+        Map<String, String> all = new HashMap<>(source.settings());
+        all.put(RowSettings.COLUMN_TYPES, (setting == null ? added : setting.with(added)).text());
+        return all;
     }
 
     private int run(

@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param table its name in the catalog
  * @param location where its files are; empty if there is no table yet
- * @param status {@code new}, {@code published}, {@code incomplete} (it has dead letters), {@code indexing} (it waits for its key index),
+ * @param status {@code new}, {@code published}, {@code incomplete} (it has dead letters, or values that do not fit their columns), {@code indexing} (it waits for its key index),
  *     {@code paused} (an operator has to act) or {@code stalled} (it does not advance,
  *     and the broker keeps retrying)
  * @param reason why it is incomplete, indexing, paused or stalled; otherwise empty

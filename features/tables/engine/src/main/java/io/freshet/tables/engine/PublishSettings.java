@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryTransport;
 import io.freshet.tables.engine.catalog.NewTable;
 import io.freshet.tables.engine.catalog.TableName;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.rows.ColumnFormat;
@@ -71,6 +72,11 @@ public record PublishSettings(
         properties.putAll(keyColumns(value).properties());
         if (newDeletes() == DeleteMode.positions) {
             properties.put(DeleteMode.PROPERTY, DeleteMode.positions.name());
+        }
+        if (newMapping != TypeMapping.V1 && (key == ColumnFormat.json || value == ColumnFormat.json)) {
+            properties.put(
+                    MismatchPolicy.PROPERTY,
+                    rows.mismatches().orElse(MismatchPolicy.keep).name());
         }
         properties.putAll(envelopeProperty());
         properties.put(TableProperties.FORMAT_VERSION, Integer.toString(rows.formatVersion()));

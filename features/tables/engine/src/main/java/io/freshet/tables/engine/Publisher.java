@@ -9,6 +9,7 @@ import io.freshet.tables.engine.batch.Round;
 import io.freshet.tables.engine.batch.Screening;
 import io.freshet.tables.engine.batch.WrittenFiles;
 import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.columns.ValueKind;
 import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.History;
@@ -24,9 +25,11 @@ import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.SmallDeletes;
+import io.freshet.tables.engine.retype.NumberWidening;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import io.freshet.tables.engine.split.SplitRounds;
 import io.freshet.tables.engine.split.Writers;
 import io.freshet.tables.engine.topic.KeyMoves;
@@ -123,6 +126,7 @@ public final class Publisher {
         int failures = 0;
         boolean isDone = false;
         boolean areFilesChecked = false;
+        Map<String, ValueKind> widerNumbers = Map.of();
         while (!isDone) {
             try {
                 listener.entered(Stage.OPENING);
@@ -139,6 +143,11 @@ public final class Publisher {
                     continue;
                 }
                 areFilesChecked = true;
+                if (!log.isPublished() && widen(widerNumbers, position, epoch, listener)) {
+                    widerNumbers = Map.of();
+                    position = stream.read();
+                    continue;
+                }
                 if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
                     mapping = TypeMapping.of(table);
                     decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);
@@ -161,7 +170,8 @@ public final class Publisher {
                 if (written.isEmpty()) {
                     SingleWriterRound solo = soloRound(decoders, from);
                     written = solo.write(() -> isCaughtUp(targets), isStopped, listener);
-                    blocker = solo.round().blocker().or(log::blocker);
+                    widerNumbers = solo.round().widerNumbers();
+                    blocker = widerNumbers.isEmpty() ? solo.round().blocker().or(log::blocker) : Optional.empty();
                 }
                 if (written.isEmpty()) {
                     continue;
@@ -197,6 +207,17 @@ public final class Publisher {
                 position = stream.read();
             }
         }
+    }
+
+    /** Returns false if no column needs it. */
+    private boolean widen(Map<String, ValueKind> numbers, TablePosition position, long epoch, CommitListener listener) {
+        NumberWidening widening = new NumberWidening(table, numbers, ConfiguredArrangement.of(settings.rows()));
+        if (position.head().isEmpty() || !widening.isDue()) {
+            return false;
+        }
+        listener.entered(Stage.WIDENING);
+        widening.run(position, epoch, writer, randomness);
+        return true;
     }
 
     /** Whether the round has found a moved key, and may have read the newer record of another one without its older record. */

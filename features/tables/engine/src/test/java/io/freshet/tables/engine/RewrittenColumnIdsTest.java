@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.DataFile;
@@ -141,7 +142,7 @@ class RewrittenColumnIdsTest {
                 head.writer(),
                 claim.id(),
                 CommitStream.recorded(draft.table()).orElseThrow().partitions());
-        assertThat(new RewriteCommit(base, redefined(base, kept, names), files(draft.table()), claim)
+        assertThat(new RewriteCommit(base, redefined(base, kept, names), files(draft.table()), Optional.of(claim))
                         .commit(table, position, to))
                 .isTrue();
     }

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.batch;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.ValueKind;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
@@ -111,7 +112,10 @@ public final class Round {
     /** Adds the records that {@code log} returns within {@code timeout}; false if there are none. */
     public boolean read(TopicLog log, Duration timeout) {
         List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = log.poll(timeout);
-        mayStop = !log.isPublished();
+        if (!mayStop && !log.isPublished()) {
+            mayStop = true;
+            batch.stopForNarrowColumns();
+        }
         add(records);
         return !records.isEmpty();
     }
@@ -151,6 +155,7 @@ public final class Round {
             return Optional.of(new Rest(records, true));
         }
         batch.freezeColumns();
+        batch.stopForNarrowColumns();
         int count = 0;
         try {
             for (ConvertedRecord converted : batch.convert(records)) {
@@ -255,6 +260,11 @@ public final class Round {
     /** Why nothing more can be added. The records before the cause can be committed. */
     public Optional<FreshetException> blocker() {
         return Optional.ofNullable(blocker);
+    }
+
+    /** By field path, the numbers for which the round has stopped, because their columns must be replaced first. */
+    public Map<String, ValueKind> widerNumbers() {
+        return batch.widerNumbers();
     }
 
     private long position(TopicLog log, int partition) {

@@ -3,6 +3,7 @@ package io.freshet.tables.engine.batch;
 
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.SchemaChange;
+import io.freshet.tables.engine.columns.ValueKind;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.UpsertEffects;
 import io.freshet.tables.engine.formats.ConvertedRecord;
@@ -12,6 +13,7 @@ import io.freshet.tables.engine.rows.FileShape;
 import io.freshet.tables.engine.rows.HeapSize;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.MovedRows;
+import io.freshet.tables.engine.rows.NarrowColumns;
 import io.freshet.tables.engine.rows.RowChange;
 import io.freshet.tables.engine.rows.RowFiles;
 import io.freshet.tables.engine.rows.Truncation;
@@ -83,6 +85,15 @@ public final class RowBatch {
     /** Makes {@link #convert} throw {@link GrowingTable.Frozen} instead of changing the columns. */
     void freezeColumns() {
         table.freeze();
+    }
+
+    /** See {@link RowConverter#stopFor}. */
+    void stopForNarrowColumns() {
+        converter.stopFor(new NarrowColumns(committed));
+    }
+
+    Map<String, ValueKind> widerNumbers() {
+        return converter.widerNumbers();
     }
 
     /** Reports which records fit; nothing is written yet. Each must be added before the next is taken, which may change the columns. */

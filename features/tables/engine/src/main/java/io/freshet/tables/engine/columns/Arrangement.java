@@ -36,6 +36,11 @@ public interface Arrangement {
     /** INVALID if {@link #applyTo} would fail for a table with these columns. */
     void requireApplicable(Schema schema, ColumnAliases names);
 
+    /** The policy that {@code table} has after {@link #applyTo}. */
+    default MismatchPolicy mismatchPolicy(Table table) {
+        return MismatchPolicy.of(table);
+    }
+
     /** New columns that must hold times, also if values have them as text. */
     Set<String> timeColumns();
 }

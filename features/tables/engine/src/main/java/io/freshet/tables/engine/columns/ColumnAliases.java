@@ -26,17 +26,20 @@ import org.apache.iceberg.types.Types.StructType;
  * @param byColumn further names under which a column's values arrive: former names, and field numbers where a format has them
  * @param fields the field of each column that has a substitute name. A field that has the substitute as its name is another field
  * @param exactColumn the id of the column for {@link ExactValues}; 0 if there is none
+ * @param mismatches the fields that have values in that column instead of their own
  */
-public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, String> fields, int exactColumn) {
-    public static final ColumnAliases NONE = new ColumnAliases(Map.of(), Map.of(), 0);
+public record ColumnAliases(
+        Map<Integer, Set<String>> byColumn, Map<Integer, String> fields, int exactColumn, Mismatches mismatches) {
+    public static final ColumnAliases NONE = new ColumnAliases(Map.of(), Map.of(), 0, Mismatches.NONE);
 
     private static final String PROPERTY = "freshet.other-names";
     private static final String FIELDS_PROPERTY = "freshet.field-names";
     private static final String EXACT_PROPERTY = "freshet.exact-column";
+    private static final String MISMATCHES_PROPERTY = "freshet.mismatched-fields";
     static final String OLD_VALUES = "#old values of ";
 
     /** The table properties that refer to column ids. */
-    public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY);
+    public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY, MISMATCHES_PROPERTY);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,7 +47,8 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
         return new ColumnAliases(
                 read(table, PROPERTY, "{}", new TypeReference<Map<Integer, Set<String>>>() {}),
                 read(table, FIELDS_PROPERTY, "{}", new TypeReference<Map<Integer, String>>() {}),
-                read(table, EXACT_PROPERTY, "0", new TypeReference<Integer>() {}));
+                read(table, EXACT_PROPERTY, "0", new TypeReference<Integer>() {}),
+                new Mismatches(read(table, MISMATCHES_PROPERTY, "{}", new TypeReference<Map<String, ValueKind>>() {})));
     }
 
     private static <T> T read(Table table, String property, String absent, TypeReference<T> type) {
@@ -73,7 +77,7 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
         Set<String> ofColumn = new TreeSet<>(of(column));
         ofColumn.add(name);
         names.put(column, ofColumn);
-        return new ColumnAliases(names, fields, exactColumn);
+        return new ColumnAliases(names, fields, exactColumn, mismatches);
     }
 
     /** Notes that the column {@code column}, named {@code columnName}, belongs to {@code field}. */
@@ -83,7 +87,7 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
         }
         Map<Integer, String> all = new TreeMap<>(fields);
         all.put(column, field);
-        return new ColumnAliases(byColumn, all, exactColumn);
+        return new ColumnAliases(byColumn, all, exactColumn, mismatches);
     }
 
     /** Notes that {@code column} holds the values of its sibling {@code replaced} that a rewrite could not convert. No field fills it. */
@@ -104,7 +108,11 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
     }
 
     ColumnAliases withExactColumn(int column) {
-        return new ColumnAliases(byColumn, fields, column);
+        return new ColumnAliases(byColumn, fields, column, mismatches);
+    }
+
+    public ColumnAliases with(Mismatches others) {
+        return new ColumnAliases(byColumn, fields, exactColumn, others);
     }
 
     /** Without the names of other columns. The ID 0 is no column, and always stays. */
@@ -113,7 +121,7 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
         names.keySet().removeIf(column -> column != 0 && !isColumn.test(column));
         Map<Integer, String> all = new TreeMap<>(fields);
         all.keySet().removeIf(column -> !isColumn.test(column));
-        return new ColumnAliases(names, all, isColumn.test(exactColumn) ? exactColumn : 0);
+        return new ColumnAliases(names, all, isColumn.test(exactColumn) ? exactColumn : 0, mismatches);
     }
 
     /** The same with the ids that the table has given to new columns. */
@@ -122,7 +130,7 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
         byColumn.forEach((column, ofColumn) -> names.put(ids.applyAsInt(column), ofColumn));
         Map<Integer, String> all = new TreeMap<>();
         fields.forEach((column, field) -> all.put(ids.applyAsInt(column), field));
-        return new ColumnAliases(names, all, ids.applyAsInt(exactColumn));
+        return new ColumnAliases(names, all, ids.applyAsInt(exactColumn), mismatches);
     }
 
     /**
@@ -165,9 +173,14 @@ public record ColumnAliases(Map<Integer, Set<String>> byColumn, Map<Integer, Str
     Map<String, String> properties() {
         try {
             return Map.of(
-                    PROPERTY, JSON.writeValueAsString(byColumn),
-                    FIELDS_PROPERTY, JSON.writeValueAsString(fields),
-                    EXACT_PROPERTY, Integer.toString(exactColumn));
+                    PROPERTY,
+                    JSON.writeValueAsString(byColumn),
+                    FIELDS_PROPERTY,
+                    JSON.writeValueAsString(fields),
+                    EXACT_PROPERTY,
+                    Integer.toString(exactColumn),
+                    MISMATCHES_PROPERTY,
+                    JSON.writeValueAsString(mismatches.byPath()));
         } catch (JsonProcessingException e) {
             throw new FreshetException(ErrorKind.INTERNAL, "Cannot write names as JSON: " + e.getMessage(), e);
         }

@@ -75,6 +75,16 @@ public final class DeclaredTypes {
         return of(all);
     }
 
+    /** Whether {@code later} changes or removes one of these declarations, or they would remove its own. */
+    public boolean conflictsWith(DeclaredTypes later) {
+        return equals(NONE)
+                || later.equals(NONE)
+                || declarations.stream()
+                        .anyMatch(own -> later.declarations.stream()
+                                .anyMatch(
+                                        other -> !own.equals(other) && (replaces(other, own) || replaces(own, other))));
+    }
+
     private static boolean replaces(Declaration later, Declaration earlier) {
         boolean areTypes = later.type() != null && earlier.type() != null;
         return later.path().equals(earlier.path())
@@ -170,6 +180,15 @@ public final class DeclaredTypes {
     @Nullable
     DeclaredType type() {
         return type;
+    }
+
+    /** Whether the field at {@code path}, or one that contains it, is declared. */
+    public boolean covers(String path) {
+        DeclaredTypes at = this;
+        for (String step : path.split("\\.", -1)) {
+            at = at.type == null ? at.below.getOrDefault(step, NONE) : at;
+        }
+        return at.type != null;
     }
 
     /** The declarations of a field of this object. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the texts of a row's values that their columns do not hold exactly. A path is built from the inside out, and only for such
@@ -22,6 +23,29 @@ public final class ExactValues {
     private final List<String> paths = new ArrayList<>();
     private final List<String> texts = new ArrayList<>();
     private long pathCharacters;
+    private @Nullable FieldFindings findings;
+
+    /** From now on, values that do not fit are kept and reported to {@code findings}, or rejected if it is null. */
+    void keepMismatches(@Nullable FieldFindings findings) {
+        this.findings = findings;
+    }
+
+    /** Null unless values that do not fit are kept. */
+    @Nullable
+    FieldFindings findings() {
+        return findings;
+    }
+
+    /** Adds the value that is being filled as JSON text, in place of all that was added since the size was {@code from}. */
+    void replace(int from, Object value) {
+        paths.subList(from, size()).clear();
+        texts.subList(from, texts.size()).clear();
+        add(json(value));
+    }
+
+    static String json(Object value) {
+        return value instanceof InexactValue inexact ? inexact.exact() : Text.escaped(JsonText.of(value));
+    }
 
     public int size() {
         return texts.size();
@@ -50,12 +74,13 @@ public final class ExactValues {
     static String field(String name) {
         boolean isPlain = !name.isEmpty()
                 && !name.equals(ColumnNames.KEY)
+                && Text.isWhole(name)
                 && name.chars().noneMatch(c -> c == '.' || c == '[' || c == ']' || c == '"');
         return isPlain ? "." + name : entry(name);
     }
 
     static String entry(Object key) {
-        return "[" + JsonText.of(JsonText.ofScalar(key)) + "]";
+        return "[" + json(JsonText.ofScalar(key)) + "]";
     }
 
     static String withoutLeadingDot(String path) {

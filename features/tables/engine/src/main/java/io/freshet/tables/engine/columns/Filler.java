@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.columns;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +75,43 @@ abstract class Filler {
         return value == null ? null : fillPresent(value, exact);
     }
 
+    /** Like {@link #fill}, but a value that does not fit goes to {@code exact} if that keeps mismatches. */
+    final @Nullable Object fillOrKeep(@Nullable Object value, String path, ExactValues exact) {
+        FieldFindings findings = exact.findings();
+        if (findings == null || value == null || value instanceof InexactValue) {
+            return fill(value, exact);
+        }
+        int before = exact.size();
+        try {
+            if (isOfKind(value)) {
+                return fillPresent(value, exact);
+            }
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.INVALID) {
+                throw e;
+            }
+        }
+        exact.replace(before, value);
+        Object nearest = nearest(value);
+        if (nearest == null && InferredType.hasType(value)) {
+            // The elements of a list or map have its path too.
+            boolean isContainer = this instanceof OfList || this instanceof OfMap;
+            findings.mismatch(path, isContainer ? ValueKind.JSON : ValueKind.ofValue(value));
+        }
+        return nearest;
+    }
+
+    /** False if the column is for another kind of JSON value. */
+    boolean isOfKind(Object value) {
+        return true;
+    }
+
+    /** What the column holds for a value that does not fit. */
+    @Nullable
+    Object nearest(Object value) {
+        return null;
+    }
+
     @Nullable
     Object fillEmbedded(EmbeddedJson value, ExactValues exact) {
         return fill(value.text(), exact);
@@ -123,6 +162,11 @@ abstract class Filler {
         }
 
         @Override
+        boolean isOfKind(Object value) {
+            return value instanceof List;
+        }
+
+        @Override
         Object fillPresent(Object value, ExactValues exact) {
             if (!(value instanceof List<?> list)) {
                 throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
@@ -130,7 +174,7 @@ abstract class Filler {
             List<@Nullable Object> filled = new ArrayList<>(list.size());
             for (Object element : list) {
                 int before = exact.size();
-                filled.add(elements.fill(element, exact));
+                filled.add(elements.fillOrKeep(element, path, exact));
                 if (exact.size() > before) {
                     exact.nest(before, "[" + (filled.size() - 1) + "]");
                 }
@@ -168,6 +212,11 @@ abstract class Filler {
         }
 
         @Override
+        boolean isOfKind(Object value) {
+            return value instanceof Map;
+        }
+
+        @Override
         Object fillPresent(Object value, ExactValues exact) {
             if (!(value instanceof Map<?, ?> map)) {
                 throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
@@ -183,7 +232,7 @@ abstract class Filler {
                             "has keys that a " + type + " cannot hold or distinguish; "
                                     + RecordErrors.redeclare("json"));
                 }
-                filled.put(held, values.fill(one, exact));
+                filled.put(held, values.fillOrKeep(one, path, exact));
                 if (exact.size() > before) {
                     exact.nest(before, ExactValues.entry(held));
                 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the type that the values at one place of a record need, in time linear in their size. It checks the limits as it goes.
- * Null, and objects and arrays that contain nothing else, need no type.
+ * Null, and objects and arrays that contain nothing else, need no type. A lenient one never fails: the first kind of value at a place
+ * decides, and values beyond a limit need no type.
  */
 final class InferredType {
     private final @Nullable InferredType parent;
@@ -33,6 +34,7 @@ final class InferredType {
 
     private final int depth;
     private final DeclaredTypes declared;
+    private final boolean isLenient;
     private final Map<String, InferredType> fields = new LinkedHashMap<>();
     private @Nullable InferredType element;
     private @Nullable InferredType mapValue;
@@ -40,11 +42,13 @@ final class InferredType {
     private int leafCount;
 
     /** The type of a row. */
-    InferredType(DeclaredTypes declared) {
-        this(null, null, declared);
+    InferredType(DeclaredTypes declared, boolean isLenient) {
+        this(null, null, declared, isLenient);
     }
 
-    private InferredType(@Nullable InferredType parent, @Nullable String name, DeclaredTypes declared) {
+    private InferredType(
+            @Nullable InferredType parent, @Nullable String name, DeclaredTypes declared, boolean isLenient) {
+        this.isLenient = isLenient;
         this.parent = parent;
         this.name = name;
         this.declared = declared;
@@ -82,25 +86,28 @@ final class InferredType {
     }
 
     InferredType field(String field) {
-        return fields.computeIfAbsent(field, key -> new InferredType(this, key, declared.at(key)));
+        return fields.computeIfAbsent(field, key -> new InferredType(this, key, declared.at(key), isLenient));
     }
 
     InferredType element() {
         if (element == null) {
-            element = new InferredType(this, null, declared);
+            element = new InferredType(this, null, declared, isLenient);
         }
         return element;
     }
 
     InferredType mapValue() {
         if (mapValue == null) {
-            mapValue = new InferredType(this, null, declared);
+            mapValue = new InferredType(this, null, declared, isLenient);
         }
         return mapValue;
     }
 
     /** Adds a field of an object at this place. */
     void addField(String field, @Nullable Object value) {
+        if (isLenient && (field.length() > ColumnLimits.MAX_NAME_LENGTH || !Text.isWhole(field))) {
+            return;
+        }
         if (needsColumn(value, declared.at(field))) {
             field(field).add(value);
         }
@@ -108,7 +115,7 @@ final class InferredType {
 
     /** Adds a value at this place. */
     void add(@Nullable Object value) {
-        if (value == null) {
+        if (value == null || (isLenient && !accepts(value))) {
             return;
         }
         if (depth > ColumnLimits.MAX_DEPTH) {
@@ -120,23 +127,49 @@ final class InferredType {
         } else if (value instanceof InexactValue inexact) {
             add(inexact.nearest());
         } else if (value instanceof Map<?, ?> object) {
-            object.forEach((key, field) -> addField(key.toString(), field));
+            addObject(object);
         } else if (value instanceof List<?> list) {
             list.forEach(element()::add);
         } else {
             Type type = typeOf(value);
             Type both = leaf == null || leaf.equals(type) ? type : Widening.ofNew(leaf, type);
-            if (both == null) {
+            if (both != null) {
+                setLeaf(both);
+            } else if (!isLenient) {
                 throw mixed();
             }
-            setLeaf(both);
         }
+    }
+
+    private void addObject(Map<?, ?> object) {
+        if (isLenient && fields.isEmpty() && (mapValue != null || DataKeys.isMap(object))) {
+            object.values().forEach(mapValue()::add);
+        } else {
+            object.forEach((key, field) -> addField(key.toString(), field));
+        }
+    }
+
+    /** Whether the value needs a type, is within the limits, and is of the same kind as the earlier values at this place. */
+    private boolean accepts(Object value) {
+        if (depth > ColumnLimits.MAX_DEPTH || !needsColumn(value, declared)) {
+            return false;
+        }
+        if (declared.type() != null || value instanceof InexactValue) {
+            return true;
+        }
+        boolean isObject = !fields.isEmpty() || mapValue != null;
+        if (leaf == null && element == null && !isObject) {
+            return root.leafCount < ColumnLimits.MAX_COLUMNS;
+        }
+        return value instanceof Map ? isObject : value instanceof List ? element != null : leaf != null;
     }
 
     private void setLeaf(Type type) {
         if (leaf == null) {
             root.leafCount++;
-            ColumnLimits.requireColumns(root.leafCount);
+            if (!isLenient) {
+                ColumnLimits.requireColumns(root.leafCount);
+            }
         }
         leaf = type;
     }
@@ -191,7 +224,7 @@ final class InferredType {
                 : value instanceof List ? "array" : typeOf(value).toString();
     }
 
-    private static Type typeOf(Object value) {
+    static Type typeOf(Object value) {
         if (value instanceof String) {
             return Types.StringType.get();
         }

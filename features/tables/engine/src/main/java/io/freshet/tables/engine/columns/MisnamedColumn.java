@@ -133,7 +133,7 @@ public record MisnamedColumn(
         }
         Schema schema = transaction.table().schema();
         UpdateProperties update = transaction.updateProperties();
-        new ColumnAliases(names.byColumn(), fields, names.exactColumn())
+        new ColumnAliases(names.byColumn(), fields, names.exactColumn(), names.mismatches())
                 .retaining(id -> schema.findField(id) != null)
                 .properties()
                 .forEach(update::set);

@@ -57,7 +57,7 @@ public final class NameTransfer {
                 names.put(id, ofColumn);
             }
         }
-        return new ColumnAliases(names, fields, exactColumn);
+        return new ColumnAliases(names, fields, exactColumn, Mismatches.NONE);
     }
 
     /** What {@link ColumnAliases#of(Table)} reads. */

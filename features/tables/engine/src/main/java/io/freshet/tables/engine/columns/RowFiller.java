@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Fills the columns of a row that come from the record's key and from the fields of its value. Used by one thread. */
 public final class RowFiller {
+    public static final String NO_FIELDS = "The value is not an object, so its fields cannot be mapped to columns";
+
     private final Columns columns;
     private final ColumnRules rules;
     private final String keyName;
@@ -19,6 +21,9 @@ public final class RowFiller {
     private final @Nullable Filler keys;
 
     private final @Nullable NestedField exactColumn;
+    private final FieldFindings findings = new FieldFindings();
+    private boolean keepsKey;
+    private boolean keepsValue;
     private long incompleteRows;
 
     /** @param keyName of the key's column */
@@ -33,18 +38,31 @@ public final class RowFiller {
         exactColumn = columns.row().field(names.exactColumn());
     }
 
+    /** Starts a record. The arguments select whether the values in its key and in its value that do not fit are kept or rejected. */
+    public RowFiller begin(boolean keepsKey, boolean keepsValue) {
+        this.keepsKey = keepsKey;
+        this.keepsValue = keepsValue;
+        findings.clear();
+        return this;
+    }
+
+    /** Since {@link #begin}. */
+    public FieldFindings findings() {
+        return findings;
+    }
+
     /** The columns that a key without a schema still needs. */
     public Optional<RequiredColumns> needsOfKey(@Nullable Object key) {
         if (keys == null ? !InferredType.needsColumn(key, rules.declared().at(keyName)) : keys.hasColumns(key)) {
             return Optional.empty();
         }
-        InferredType needs = new InferredType(rules.declared());
+        InferredType needs = new InferredType(rules.declared(), keepsKey);
         if (keys == null) {
             needs.addField(keyName, key);
         } else {
             keys.addNeeds(key, needs.field(keyName));
         }
-        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true));
+        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true, keepsKey));
     }
 
     /** The columns that the fields of a value without a schema still need. */
@@ -52,18 +70,23 @@ public final class RowFiller {
         if (fields.hasColumns(value)) {
             return Optional.empty();
         }
-        InferredType needs = new InferredType(rules.declared());
+        InferredType needs = new InferredType(rules.declared(), keepsValue);
         fields.addNeeds(value, needs);
-        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true));
+        return Optional.of(new RequiredColumns(needs.struct(), Map.of(), true, keepsValue));
     }
 
     /** A row with the key and the fields. INVALID if they do not fit. */
-    public Record fill(@Nullable Object key, Map<?, ?> value) {
+    public Record fill(@Nullable Object key, Object value) {
         ExactValues exact = new ExactValues();
-        Record row = fields.fillPresent(value, exact);
+        exact.keepMismatches(keepsValue ? findings : null);
+        Record row = fields.fillPresent(value instanceof Map ? value : keepWhole(value, exact), exact);
         int before = exact.size();
+        exact.keepMismatches(keepsKey ? findings : null);
         if (keys != null) {
-            row.setField(keyName, keys.fill(key, exact));
+            row.setField(keyName, keys.fillOrKeep(key, keyName, exact));
+        } else if (key != null && keepsKey && InferredType.hasType(key)) {
+            exact.add(ExactValues.json(key));
+            findings.mismatch(keyName, ValueKind.ofValue(key));
         } else if (key != null) {
             StructFiller.keepWithoutColumn(key, keyName, exact);
         }
@@ -76,6 +99,16 @@ public final class RowFiller {
             }
         }
         return row;
+    }
+
+    /** Keeps a value that is not an object under the empty path, and returns its fields: none. */
+    private Map<?, ?> keepWhole(Object value, ExactValues exact) {
+        if (!keepsValue) {
+            throw RecordErrors.because(NO_FIELDS);
+        }
+        exact.add(ExactValues.json(value));
+        findings.mismatch("", ValueKind.JSON);
+        return Map.of();
     }
 
     /** How many rows lacked the column for {@link ExactValues}. They must be filled again when it exists. */

@@ -20,6 +20,7 @@ final class SimpleFiller extends Filler {
     private final String path;
     private final boolean isNew;
     private final boolean isDeclared;
+    private final boolean isInferredInteger;
 
     /** @param isNew whether the table does not have the column yet, so that its type can still change */
     SimpleFiller(Type type, String path, boolean isNew, boolean isDeclared) {
@@ -28,6 +29,7 @@ final class SimpleFiller extends Filler {
         this.path = path;
         this.isNew = isNew;
         this.isDeclared = isDeclared;
+        isInferredInteger = !isDeclared && (typeId == TypeID.LONG || type.equals(Widening.LARGE_INTEGER));
     }
 
     @Override
@@ -43,8 +45,34 @@ final class SimpleFiller extends Filler {
     }
 
     @Override
+    boolean isOfKind(Object value) {
+        return value instanceof Number
+                ? Widening.isNumeric(typeId)
+                : value instanceof Boolean
+                        ? typeId == TypeID.BOOLEAN
+                        : !(value instanceof String && Widening.isNumeric(typeId));
+    }
+
+    @Override
+    @Nullable
+    Object nearest(Object value) {
+        return typeId == TypeID.STRING && value instanceof String text ? Text.nearest(text) : null;
+    }
+
+    @Override
     @Nullable
     Object fillPresent(Object value, ExactValues exact) {
+        FieldFindings findings = exact.findings();
+        if (findings != null && value instanceof Number number && isWider(number)) {
+            findings.widerNumber(path, ValueKind.ofValue(number));
+            Object whole = typeId == TypeID.LONG ? Numbers.toInteger(number, true) : convert(number);
+            if (whole == null || whole instanceof InexactValue) {
+                findings.mismatch(path, ValueKind.ofValue(number));
+                exact.add(ExactValues.json(number));
+                return null;
+            }
+            return whole;
+        }
         Object held = convert(value);
         if (held == null) {
             throw RecordErrors.mismatch(path, InferredType.nameOf(value), type);
@@ -60,6 +88,13 @@ final class SimpleFiller extends Filler {
             return inexact.nearest();
         }
         return held;
+    }
+
+    /** Whether a new column would get a wider type for the number than this column, whose type was inferred from integers. */
+    private boolean isWider(Number number) {
+        return isInferredInteger
+                && !(number instanceof Long)
+                && ValueKind.ofValue(number).compareTo(ValueKind.of(type)) > 0;
     }
 
     /** Whether the column loses digits of a number that a wider column would hold. */

@@ -21,7 +21,7 @@ final class StructFiller extends Filler {
     /** By the keys of decoded values. */
     private final Map<String, Slot> slots = new HashMap<>();
 
-    private record Slot(int position, String field, Filler filler) {}
+    private record Slot(int position, String field, String path, Filler filler) {}
 
     /** @param isOfField false for the columns that no field may fill */
     StructFiller(
@@ -40,8 +40,8 @@ final class StructFiller extends Filler {
             NestedField column = type.fields().get(i);
             if (isOfField.test(column)) {
                 String field = names.fieldOf(column);
-                Slot slot = new Slot(
-                        i, field, Filler.of(column, RecordErrors.path(path, field), declared.at(field), names, rules));
+                String own = RecordErrors.path(path, field);
+                Slot slot = new Slot(i, field, own, Filler.of(column, own, declared.at(field), names, rules));
                 all.add(slot);
                 slots.putIfAbsent(field, slot);
             }
@@ -49,6 +49,11 @@ final class StructFiller extends Filler {
         for (Slot slot : all) {
             names.of(type.fields().get(slot.position()).fieldId()).forEach(name -> slots.putIfAbsent(name, slot));
         }
+    }
+
+    @Override
+    boolean isOfKind(Object value) {
+        return value instanceof Map;
     }
 
     @Override
@@ -61,15 +66,37 @@ final class StructFiller extends Filler {
             int before = exact.size();
             Slot slot = slots.get(key);
             if (slot != null) {
-                row.set(slot.position(), slot.filler().fill(field, exact));
+                row.set(slot.position(), slot.filler().fillOrKeep(field, slot.path(), exact));
             } else if (field != null && !(rules.hasNumberedFields() && NumberedField.TYPE_KEY.equals(key))) {
-                keepWithoutColumn(field, RecordErrors.path(path, rules.nameOf(key.toString())), exact);
+                keepField(fields, key, field, exact);
             }
             if (exact.size() > before) {
                 exact.nest(before, ExactValues.field(slot == null ? rules.nameOf(key.toString()) : slot.field()));
             }
         });
         return row;
+    }
+
+    /**
+     * A slice of records is filled again when later records have added columns. The decoded value therefore remembers that the field had
+     * none, so that the row does not depend on which records arrive together.
+     */
+    @SuppressWarnings("unchecked") // a decoded object holds any value
+    private void keepField(Map<?, ?> fields, Object key, Object value, ExactValues exact) {
+        String name = rules.nameOf(key.toString());
+        FieldFindings findings = exact.findings();
+        if (findings == null) {
+            keepWithoutColumn(value, RecordErrors.path(path, name), exact);
+            return;
+        }
+        if (InferredType.hasType(value)) {
+            findings.mismatch(path.isEmpty() ? name : path + Mismatches.OTHER_FIELDS, ValueKind.ofValue(value));
+        }
+        String text = ExactValues.json(value);
+        exact.add(text);
+        if (fields instanceof HashMap) {
+            ((Map<Object, Object>) fields).replace(key, new InexactValue(null, text));
+        }
     }
 
     /** Keeps a value as text if no type can be inferred from it, as with an empty array. */

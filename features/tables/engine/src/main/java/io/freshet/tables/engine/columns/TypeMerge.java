@@ -159,8 +159,9 @@ public final class TypeMerge {
                         fields.set(at, renamed(at, widened(fields.get(at), field), field));
                     }
                 }
-                // After the renames, which may have freed a name.
-                missing.forEach(this::add);
+                // After the renames, which may have freed a name. A new struct was limited as a whole.
+                boolean isNew = have.fields().isEmpty();
+                missing.forEach(want.isOptional() && !isNew ? this::addWhatFits : this::add);
                 return fields.equals(have.fields()) ? have : StructType.of(fields);
             }
 
@@ -217,6 +218,19 @@ public final class TypeMerge {
                 byOtherName.putIfAbsent(former, at);
                 keepFormerNames(column.fieldId(), wanted);
                 return NestedField.from(column).withName(name).build();
+            }
+
+            private void addWhatFits(NestedField wanted) {
+                boolean isDeclared = place.declared().at(wanted.name()).type() != null;
+                boolean isExtension = place.depth() > 0;
+                int reserve = isDeclared || keepsName
+                        ? ColumnLimits.RESERVED_COLUMNS
+                        : isExtension ? -ColumnLimits.RESERVED_COLUMNS : 0;
+                int room = ColumnLimits.MAX_COLUMNS + reserve - columnNames().count();
+                Type type = ColumnLimits.within(room, wanted.type());
+                if (type != null && !(isExtension && !isDeclared && DataKeys.isFull(fields))) {
+                    add(NestedField.from(wanted).ofType(type).build());
+                }
             }
 
             private void add(NestedField wanted) {
@@ -276,7 +290,9 @@ public final class TypeMerge {
         private int newColumn(ColumnPath place) {
             ColumnLimits.requireDepth(place.depth(), place.path());
             columnNames().add(place);
-            ColumnLimits.requireColumns(columnNames().count());
+            if (!want.isOptional()) {
+                ColumnLimits.requireColumns(columnNames().count());
+            }
             int id = nextId();
             if (want.isInferred()) {
                 guessed.add(id);
@@ -341,10 +357,10 @@ public final class TypeMerge {
                             place.path(), wanted, have, "run freshet table rewrite to change it to " + both);
                 }
             }
-            if (wider == null) {
+            if (wider == null && !want.isOptional()) {
                 throw RecordErrors.mismatch(place.path(), wanted, have);
             }
-            return wider.equals(have) ? have : wider;
+            return wider == null || wider.equals(have) ? have : wider;
         }
 
         /** An object is a map where the table has one. */

@@ -24,7 +24,7 @@ import org.apache.iceberg.exceptions.CommitStateUnknownException;
  * @param planned the table's metadata when the draft was copied from it
  * @param files of the draft, without deleted rows
  */
-public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<DataFile> files, Claim claim) {
+public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<DataFile> files, Optional<Claim> claim) {
     /**
      * Whether the column IDs and partition spec IDs that a draft of {@code planned} assigns are still unused in the table, and no other engine
      * has changed rows since, which the draft would undo.
@@ -52,8 +52,8 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         to.partitions()
                 .forEach((partition, progress) -> ranges.put(
                         partition, new Correction.Range(progress.start(), Long.MAX_VALUE, ProgressChange.NONE)));
-        TableChange change = TableChange.correcting(
-                Optional.empty(), files, List.of(), new Correction(ranges, null, Optional.of(claim), true));
+        TableChange change =
+                TableChange.correcting(Optional.empty(), files, List.of(), new Correction(ranges, null, claim, true));
         if (new CommitStream(next.table()).commit(from, to, change).isEmpty()) {
             return false;
         }

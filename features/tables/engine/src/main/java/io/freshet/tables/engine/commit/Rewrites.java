@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * property, the definition that is not in effect.
  */
 public final class Rewrites {
+    /** Starts the commit ID of a rewrite by a publisher, which has no columns {@code NAME_old}. */
+    public static final String AUTOMATIC = "widening-";
+
     private static final String PREFIX = "freshet.rewrite.";
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -82,16 +85,19 @@ public final class Rewrites {
         return table.properties().keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
-    /** The IDs of the rewrites that the table remembers. Each is in the names of the files that its rewrite added. */
+    /** The IDs of the rewrites by command that the table remembers. Each is in the names of the files that its rewrite added. */
     public static List<String> commitIds(Table table) {
         return entries(DraftTable.operations(table).current()).stream()
                 .map(Entry::commitId)
+                .filter(id -> !id.startsWith(AUTOMATIC))
                 .toList();
     }
 
-    /** Whether the latest rewrite changed a table property. */
+    /** Whether the latest rewrite by command changed a table property. */
     public static boolean lastChanged(Table table, String property) {
-        List<Entry> entries = entries(DraftTable.operations(table).current());
+        List<Entry> entries = entries(DraftTable.operations(table).current()).stream()
+                .filter(entry -> !entry.commitId().startsWith(AUTOMATIC))
+                .toList();
         return !entries.isEmpty()
                 && entries.get(entries.size() - 1).properties().containsKey(property);
     }

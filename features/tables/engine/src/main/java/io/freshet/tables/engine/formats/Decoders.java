@@ -5,6 +5,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.schemas.formats.client.RegistryWaits;
 import io.freshet.schemas.formats.client.SchemaRegistry;
 import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.formats.RegistryDecoder.Part;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.RowLayout;
@@ -41,8 +42,9 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen, Runnable 
         Optional<String> subject = settings.registry().subject();
         Supplier<SchemaRegistry> registry = () -> settings.registry().client(topic, waits);
         SeenSchemas seen = new SeenSchemas();
-        Decoder keys = of(layout.key(), registry, Part.keys(topic), Optional.empty(), table, seen);
-        Decoder values = of(layout.value(), registry, Part.values(topic), subject, table, seen);
+        boolean isLenient = settings.mismatches().orElse(MismatchPolicy.of(table)) == MismatchPolicy.keep;
+        Decoder keys = of(layout.key(), registry, Part.keys(topic), Optional.empty(), table, seen, isLenient);
+        Decoder values = of(layout.value(), registry, Part.values(topic), subject, table, seen, isLenient);
         Runnable confirmation = values instanceof SubjectDecoder withoutIds ? withoutIds::confirm : () -> {};
         Envelope envelope = settings.envelope();
         if (envelope == Envelope.none) {
@@ -74,10 +76,11 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen, Runnable 
             Part part,
             Optional<String> subject,
             Table table,
-            SeenSchemas seen) {
+            SeenSchemas seen,
+            boolean isLenient) {
         return switch (format) {
             case raw, string -> new PlainDecoder(format);
-            case json -> new JsonDecoder();
+            case json -> new JsonDecoder(isLenient);
             case avro, protobuf, jsonschema -> {
                 SchemaReader reader = SchemaReaders.of(format, subject.isEmpty(), part.isKey());
                 TypeMapping mapping = TypeMapping.of(table);

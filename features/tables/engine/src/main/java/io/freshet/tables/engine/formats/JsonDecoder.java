@@ -7,12 +7,14 @@ import com.fasterxml.jackson.core.JsonParser.NumberType;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnLimits;
 import io.freshet.tables.engine.columns.JsonNumber;
 import io.freshet.tables.engine.columns.RecordErrors;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,14 +25,35 @@ import org.jspecify.annotations.Nullable;
  * One JSON value, in UTF-8. An integer is a Long or a BigInteger. Another number is a Double if that preserves both its value and its
  * spelling, and a {@link JsonNumber} otherwise.
  */
-final class JsonDecoder implements Decoder {
-    private final JsonFactory json = JsonFactory.builder()
-            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
-            .build();
+public final class JsonDecoder implements Decoder {
+    private final JsonFactory json;
+    private final boolean isLenient;
+
+    public JsonDecoder() {
+        this(false);
+    }
+
+    /** @param isLenient whether it reads as JavaScript and Python do: the last of duplicate fields counts, and NaN and Infinity are numbers */
+    JsonDecoder(boolean isLenient) {
+        this.isLenient = isLenient;
+        json = JsonFactory.builder()
+                .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+                .configure(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, isLenient)
+                .build();
+    }
 
     @Override
     public DecodedValue decode(byte[] bytes) {
         return DecodedValue.withoutSchema(read(bytes));
+    }
+
+    /** The value of JSON text; null if it is not valid. */
+    public @Nullable Object parse(String text) {
+        try {
+            return read(text.getBytes(StandardCharsets.UTF_8));
+        } catch (FreshetException e) {
+            return null;
+        }
     }
 
     @Nullable
@@ -106,7 +129,7 @@ final class JsonDecoder implements Decoder {
             Object value = value(parser, values);
             int before = fields.size();
             fields.put(name, value);
-            if (fields.size() == before) {
+            if (fields.size() == before && !isLenient) {
                 throw RecordErrors.because("The data contains the field " + name + " twice");
             }
         }

@@ -4,14 +4,21 @@ package io.freshet.tables.engine.formats;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.Columns;
+import io.freshet.tables.engine.columns.FieldFindings;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.RequiredColumns;
+import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.columns.TypeMerge;
+import io.freshet.tables.engine.columns.ValueKind;
 import io.freshet.tables.engine.columns.ValueSchema;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import io.freshet.tables.engine.rows.NarrowColumns;
 import io.freshet.tables.engine.rows.RowLayout;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Gives a table the columns that its records need. A record's columns count only once it has become a row with them, so a rejected
  * record leaves no trace. Used by one thread, for one commit.
  */
-final class RowColumns {
+public final class RowColumns {
     private final GrowingTable table;
 
     /** Schemas that have their columns. */
@@ -31,14 +38,27 @@ final class RowColumns {
     private final Placements placements;
     private final Set<String> times;
     private final TypeMerge.Mode mode;
+    private final boolean keepsKeys;
+    private final boolean keepsValues;
     private TypeMerge merge;
+    private @Nullable NarrowColumns narrow;
 
     /** With the columns of the records since the last {@link #grow}. */
     private RowLayout layout;
 
     private boolean hasChanged;
 
-    RowColumns(GrowingTable table) {
+    /** A record has numbers for which the table's columns must be replaced first. */
+    static final class TooNarrow extends RuntimeException {
+        final transient Map<String, ValueKind> numbers;
+
+        private TooNarrow(Map<String, ValueKind> numbers) {
+            super(null, null, false, false);
+            this.numbers = numbers;
+        }
+    }
+
+    public RowColumns(GrowingTable table) {
         this(table, table.timeColumns(), TypeMerge.Mode.WRITE);
     }
 
@@ -49,6 +69,22 @@ final class RowColumns {
         placements = new Placements(times);
         layout = RowLayout.of(table.table());
         merge = new TypeMerge(layout.rules(), times, mode);
+        boolean keeps = MismatchPolicy.of(table.table()) == MismatchPolicy.keep;
+        keepsKeys = keeps && layout.key() == ColumnFormat.json;
+        keepsValues = keeps && layout.value() == ColumnFormat.json;
+    }
+
+    /** Makes {@link #fit} throw {@link TooNarrow} for a number that needs one of these columns replaced; null keeps such numbers as mismatches. */
+    void stopFor(@Nullable NarrowColumns narrow) {
+        this.narrow = narrow;
+    }
+
+    /** Adds the columns for a key and a value that are JSON without a schema. The key may be null. */
+    public void fitJson(@Nullable Object key, Map<?, ?> value) {
+        fit(
+                DecodedValue.withoutSchema(key),
+                DecodedValue.withoutSchema(value),
+                trial -> trial.filler().fill(key, value));
     }
 
     /** The layout with the columns that records have needed so far. */
@@ -73,13 +109,16 @@ final class RowColumns {
      * @param conversion may run twice, so it must have no side effects
      */
     <T> T fit(@Nullable DecodedValue key, @Nullable DecodedValue value, Function<RowLayout, T> conversion) {
+        boolean keepsKey = keepsKeys && key != null && key.isOpen();
+        boolean keepsValue = keepsValues && value != null && value.isOpen();
         RowLayout trial = value == null ? layout : placements.withRecordType(value, layout);
         ValueSchema keySchema = unknown(key, knownKeys);
         if (keySchema != null) {
             trial = trial.with(merge.withOwnColumn(trial.columns(), trial.columnsOfKey(keySchema)));
         }
         if (key != null && key.isOpen()) {
-            trial = withInferred(trial, trial.filler().needsOfKey(key.value()), true);
+            trial = withInferred(
+                    trial, trial.filler().begin(keepsKey, keepsValue).needsOfKey(key.value()), true);
         }
         ValueSchema valueSchema = unknown(value, knownValues);
         if (valueSchema != null) {
@@ -87,13 +126,19 @@ final class RowColumns {
                     trial, trial.columnsOfValue(valueSchema), !trial.value().hasColumns()));
         }
         if (value != null && value.isOpen()) {
-            trial = withInferred(trial, trial.filler().needsOfFields(value.value()), false);
+            trial = withInferred(
+                    trial, trial.filler().begin(keepsKey, keepsValue).needsOfFields(value.value()), false);
         }
-        long incomplete = trial.filler().incompleteRows();
+        RowFiller filler = trial.filler().begin(keepsKey, keepsValue);
+        long incomplete = filler.incompleteRows();
         T result = conversion.apply(trial);
-        if (trial.filler().incompleteRows() > incomplete) {
+        if (filler.incompleteRows() > incomplete) {
             trial = trial.with(merge.withExactColumn(trial.columns()));
+            trial.filler().begin(keepsKey, keepsValue);
             result = conversion.apply(trial);
+        }
+        if (!filler.findings().isEmpty()) {
+            trial = with(filler.findings(), trial);
         }
         hasChanged |= trial != layout;
         layout = trial;
@@ -106,6 +151,15 @@ final class RowColumns {
         return result;
     }
 
+    private RowLayout with(FieldFindings findings, RowLayout trial) {
+        Map<String, ValueKind> numbers =
+                narrow == null ? Map.of() : narrow.among(findings.widerNumbers(), table.table());
+        if (!numbers.isEmpty()) {
+            throw new TooNarrow(numbers);
+        }
+        return trial.with(findings.addTo(trial.columns()));
+    }
+
     private static @Nullable ValueSchema unknown(@Nullable DecodedValue decoded, Set<ValueSchema> known) {
         return decoded == null || decoded.schema() == null || known.contains(decoded.schema())
                 ? null
@@ -116,9 +170,30 @@ final class RowColumns {
         return isOwnColumn ? merge.withOwnColumn(trial.columns(), wanted) : merge.withFields(trial.columns(), wanted);
     }
 
-    /** A schema that contradicts the partitioning pauses the table, but a single value must not. */
+    /** If the columns are optional, a top-level field that the table rejects goes without them. */
     private RowLayout withInferred(RowLayout trial, Optional<RequiredColumns> wanted, boolean isOwnColumn) {
-        RowLayout wider = wanted.isEmpty() ? trial : trial.with(merged(trial, wanted.get(), isOwnColumn));
+        if (wanted.isEmpty()) {
+            return trial;
+        }
+        try {
+            return withAll(trial, wanted.get(), isOwnColumn);
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.INVALID || !wanted.get().isOptional()) {
+                throw e;
+            }
+        }
+        RowLayout wider = trial;
+        if (wanted.get().columns().fields().size() > 1) {
+            for (RequiredColumns field : wanted.get().byField()) {
+                wider = withInferred(wider, Optional.of(field), isOwnColumn);
+            }
+        }
+        return wider;
+    }
+
+    /** A schema that contradicts the partitioning pauses the table, but a single value must not. */
+    private RowLayout withAll(RowLayout trial, RequiredColumns wanted, boolean isOwnColumn) {
+        RowLayout wider = trial.with(merged(trial, wanted, isOwnColumn));
         if (wider != trial) {
             try {
                 table.arrangement()
@@ -137,7 +212,7 @@ final class RowColumns {
      *
      * @return whether there were any; the records since the last call must then be converted again
      */
-    boolean grow() {
+    public boolean grow() {
         if (!hasChanged) {
             return false;
         }

@@ -6,8 +6,10 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Turns;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.RecordErrors;
+import io.freshet.tables.engine.columns.ValueKind;
 import io.freshet.tables.engine.rows.HeapSize;
 import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.NarrowColumns;
 import io.freshet.tables.engine.rows.RowChange;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.rows.WriterMemory;
@@ -42,6 +44,8 @@ public final class RowConverter {
     private final Turns turns = new Turns();
     private RowColumns columns;
     private boolean hasLogged;
+    private @Nullable NarrowColumns narrow;
+    private Map<String, ValueKind> widerNumbers = Map.of();
 
     /** Null for an append-only table. */
     private final @Nullable KeyedRecords keyed;
@@ -69,6 +73,16 @@ public final class RowConverter {
     /** The table properties that the records so far have changed. */
     public Map<String, String> properties() {
         return keyed == null ? Map.of() : keyed.sources.changes();
+    }
+
+    /** Blocks the first record that needs one of these columns replaced, and all later ones. With null, no record is blocked for that. */
+    public void stopFor(@Nullable NarrowColumns narrow) {
+        this.narrow = narrow;
+    }
+
+    /** The numbers of that record, by field path; empty if there is none. */
+    public Map<String, ValueKind> widerNumbers() {
+        return widerNumbers;
     }
 
     /** The layout of the rows of the latest slice. */
@@ -155,7 +169,10 @@ public final class RowConverter {
     /** Rows are converted again after the table has assigned IDs to their new columns. */
     private List<ConvertedRecord> convertSlice(List<Draft> drafts) {
         RowChange.Delete lastMove = keyed == null ? null : keyed.lastMove();
+        Map<String, ValueKind> ofEarlierSlice = widerNumbers;
         while (true) {
+            widerNumbers = ofEarlierSlice;
+            columns.stopFor(narrow);
             if (keyed != null) {
                 keyed.rewindTo(lastMove);
             }
@@ -175,17 +192,27 @@ public final class RowConverter {
 
     private ConvertedRecord fill(Draft draft) {
         turns.step();
+        if (!widerNumbers.isEmpty()) {
+            return blocked(draft);
+        }
         if (!draft.reason().isEmpty()) {
             return new ConvertedRecord(draft.record(), null, null, draft.reason());
         }
         try {
             DecodedValue value = columns.placed(draft.value());
             return columns.fit(draft.key(), value, layout -> fit(layout, draft, value));
+        } catch (RowColumns.TooNarrow e) {
+            widerNumbers = e.numbers;
+            return blocked(draft);
         } catch (IdentityChange e) {
             return new ConvertedRecord(draft.record(), null, null, String.valueOf(e.getMessage()), true);
         } catch (RuntimeException | StackOverflowError e) {
             return new ConvertedRecord(draft.record(), null, null, reasonOf(e));
         }
+    }
+
+    private static ConvertedRecord blocked(Draft draft) {
+        return new ConvertedRecord(draft.record(), null, null, "A column needs a wider type first", true);
     }
 
     private ConvertedRecord fit(RowLayout layout, Draft draft, @Nullable DecodedValue value) {

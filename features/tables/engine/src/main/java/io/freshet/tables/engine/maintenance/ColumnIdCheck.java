@@ -31,7 +31,7 @@ public final class ColumnIdCheck {
     public static ColumnIdCheck of(Table table) {
         ColumnIdCheck check = new ColumnIdCheck(table);
         Snapshot current = table.currentSnapshot();
-        if (current != null && Rewrites.exist(table)) {
+        if (current != null && !Rewrites.commitIds(table).isEmpty()) {
             List<DataFile> live = new LiveFiles(table).data(current);
             for (String rewrite : Rewrites.commitIds(table)) {
                 check.add(live.stream()

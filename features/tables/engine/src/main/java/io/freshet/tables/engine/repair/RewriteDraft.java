@@ -173,11 +173,17 @@ final class RewriteDraft {
     }
 
     private List<DataFile> copyOldRows(Predicate<RowPlace> isCopied, ObjLongConsumer<Record> listener) {
+        List<FileScanTask> tasks = tasks(real.newScan().useSnapshot(Objects.requireNonNull(planned.snapshotId())));
+        retyping()
+                .addColumns(reader -> FileRows.read(real, tasks, oldSchema, old -> {
+                    if (isCopied.test(RowPlace.of(old))) {
+                        reader.accept(old);
+                    }
+                }));
         RowFiles files = newFiles();
         FileShape shape = FileShape.of(draft.table());
         RowKeys keys = RowKeys.of(draft.table());
-        TableScan scan = real.newScan().useSnapshot(Objects.requireNonNull(planned.snapshotId()));
-        FileRows.read(real, tasks(scan), oldSchema, old -> {
+        FileRows.read(real, tasks, oldSchema, old -> {
             RowPlace place = RowPlace.of(old);
             oldRows.add(place);
             if (isCopied.test(place)) {
@@ -373,7 +379,7 @@ final class RewriteDraft {
     }
 
     RewriteCommit commit(Claim claim) {
-        return new RewriteCommit(plannedMetadata, retyping().finish(), rows().files(), claim);
+        return new RewriteCommit(plannedMetadata, retyping().finish(), rows().files(), Optional.of(claim));
     }
 
     /** After the commit. Files that remain are orphans, which maintenance deletes. */

@@ -203,7 +203,7 @@ public final class Seek {
                     Optional.empty(),
                     withdraw(place -> true, claim.id()));
             // As a rewrite, because its rollback restores the properties.
-            if (!new RewriteCommit(planned, empty, List.of(), claim).commit(table, claimed, to)) {
+            if (!new RewriteCommit(planned, empty, List.of(), Optional.of(claim)).commit(table, claimed, to)) {
                 throw busy();
             }
             corrector.settleSoon(new TablePosition(Optional.of(to), null));

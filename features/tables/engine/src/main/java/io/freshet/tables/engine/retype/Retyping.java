@@ -3,9 +3,16 @@ package io.freshet.tables.engine.retype;
 
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.ColumnAliases;
+import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.MismatchPolicy;
+import io.freshet.tables.engine.columns.Mismatches;
 import io.freshet.tables.engine.columns.NameTransfer;
 import io.freshet.tables.engine.commit.DraftTable;
+import io.freshet.tables.engine.formats.RowColumns;
 import io.freshet.tables.engine.formats.TypeMapping;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import io.freshet.tables.engine.rows.RowKeys;
+import io.freshet.tables.engine.rows.RowLayout;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,13 +40,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the wrong columns of a draft their right types, and converts the rows of the real table to the draft's columns. A wrong column is
- * replaced by two new ones: one of the right type, and {@code NAME_old} for the values that cannot be converted exactly. Used by one thread.
+ * replaced by two new ones: one of the right type, and {@code NAME_old} for the values that cannot be converted exactly. If the table keeps
+ * mismatches of JSON, the values are converted as those of a new record instead; see {@link LooseValues}. Used by one thread.
  */
 public final class Retyping {
     private static final String SUFFIX = "_old";
 
     private final DraftTable draft;
-    private final ColumnSurvey survey;
+    private final @Nullable ColumnSurvey survey;
+    private final Arrangement arrangement;
     private final AtomicInteger lastId;
 
     /** By the ID of the wrong column. */
@@ -48,21 +57,41 @@ public final class Retyping {
     private final Map<Integer, Successors> successors = new HashMap<>();
     private final Set<Integer> unusedIds = new HashSet<>();
 
+    /** The wrong columns that are replaced by one column, which is filled from {@link #loose}. */
+    private final Map<Integer, ColumnChange> refilled = new HashMap<>();
+
+    /** Null if the table rejects mismatches. */
+    private final @Nullable LooseValues loose;
+
+    private @Nullable RowLayout layout;
+
     /** The IDs of the columns that replace one. */
     private record Successors(int rightId, int oldId, Evidence evidence) {}
 
-    /** Changes the definition of {@code draft}, which has no rows yet. */
-    public Retyping(DraftTable draft, ColumnSurvey survey, List<ColumnChange> wrong, Arrangement arrangement) {
+    /**
+     * Changes the definition of {@code draft}, which has no rows yet.
+     *
+     * @param survey of the topic; null if only integer columns of JSON are widened, which leaves all other values as they are
+     */
+    public Retyping(
+            DraftTable draft, @Nullable ColumnSurvey survey, List<ColumnChange> wrong, Arrangement arrangement) {
         this.draft = draft;
         this.survey = survey;
+        this.arrangement = arrangement;
         Table table = draft.table();
         Schema before = table.schema();
         lastId = new AtomicInteger(draft.current().lastColumnId());
-        wrong.stream()
-                .filter(change -> change.type() != null)
-                .forEach(change -> changes.put(change.field().fieldId(), change));
+        boolean keeps = (survey == null || !ColumnSurvey.hasOldMapping(table))
+                && arrangement.mismatchPolicy(table) == MismatchPolicy.keep;
+        for (ColumnChange change : wrong) {
+            if (change.type() != null) {
+                (keeps && isOfJson(change, table) ? refilled : changes)
+                        .put(change.field().fieldId(), change);
+            }
+        }
+        loose = keeps ? new LooseValues(table, refilled, survey == null) : null;
         Schema after = new Schema(retyped(before.asStruct()).asStructType().fields());
-        ColumnAliases names = NameTransfer.of(table, after, survey.namesFor(table));
+        ColumnAliases names = NameTransfer.of(table, after, survey == null ? table : survey.namesFor(table));
         for (Successors next : successors.values()) {
             names = names.withOldValues(
                     after.findField(next.oldId()),
@@ -73,12 +102,57 @@ public final class Retyping {
                 draft.current(),
                 TableMetadata.buildFrom(draft.current())
                         .setCurrentSchema(after, lastId.get())
-                        .setProperties(TypeMapping.V2.properties())
+                        .setProperties(survey == null ? Map.of() : TypeMapping.V2.properties())
                         .setProperties(NameTransfer.properties(names))
                         .build());
         Transaction transaction = table.newTransaction();
         arrangement.applyTo(transaction);
         transaction.commitTransaction();
+    }
+
+    /** Records the mismatches that remain in the rows. Otherwise the draft lists only those that converting its rows finds. */
+    void keep(Mismatches remaining) {
+        draft.commit(
+                draft.current(),
+                TableMetadata.buildFrom(draft.current())
+                        .setProperties(NameTransfer.properties(
+                                ColumnAliases.of(draft.table()).with(remaining)))
+                        .build());
+    }
+
+    /** A schema decides how its values are widened, and a key must not be approximated. */
+    private static boolean isOfJson(ColumnChange change, Table table) {
+        RowLayout layout = RowLayout.of(table);
+        ColumnFormat format = layout.isKey(change.name().split("\\.", -1)[0]) ? layout.key() : layout.value();
+        return format == ColumnFormat.json
+                && !change.isWidening()
+                && !RowKeys.of(table, layout).contains(change.field());
+    }
+
+    /**
+     * Adds the columns that the rows of the real table need in the draft. Call it before they are converted.
+     *
+     * @param rows passes each of them to its argument
+     */
+    public void addColumns(Consumer<Consumer<Record>> rows) {
+        if (loose == null || (refilled.isEmpty() && !loose.hasExactColumn())) {
+            return;
+        }
+        GrowingTable growing = new GrowingTable(draft.table(), arrangement);
+        RowColumns columns = new RowColumns(growing);
+        rows.accept(row -> {
+            LooseValues.Sparse sparse = loose.of(row);
+            if (!sparse.isEmpty()) {
+                columns.fitJson(sparse.key(), sparse.value());
+            }
+        });
+        columns.grow();
+        growing.change().ifPresent(change -> {
+            Transaction transaction = draft.table().newTransaction();
+            change.applyTo(transaction);
+            transaction.commitTransaction();
+        });
+        layout = RowLayout.of(draft.table());
     }
 
     /** Stops partitioning and sorting by the columns that are replaced. */
@@ -114,7 +188,10 @@ public final class Retyping {
         List<NestedField> fields = new ArrayList<>();
         for (NestedField field : struct.fields()) {
             ColumnChange change = changes.get(field.fieldId());
-            if (change == null) {
+            ColumnChange alone = refilled.get(field.fieldId());
+            if (alone != null) {
+                fields.add(fresh(field.name(), Objects.requireNonNull(alone.type()), field.doc()));
+            } else if (change == null) {
                 fields.add(NestedField.from(field).ofType(retyped(field.type())).build());
             } else {
                 // A REST catalog derives the last assigned ID from the schema, so the column that may be dropped must
@@ -124,7 +201,11 @@ public final class Retyping {
                 fields.addAll(List.of(right, old));
                 unusedIds.add(old.fieldId());
                 successors.put(
-                        field.fieldId(), new Successors(right.fieldId(), old.fieldId(), survey.evidence(change)));
+                        field.fieldId(),
+                        new Successors(
+                                right.fieldId(),
+                                old.fieldId(),
+                                Objects.requireNonNull(survey).evidence(change)));
             }
         }
         return StructType.of(fields);
@@ -139,7 +220,7 @@ public final class Retyping {
         String suffix = SUFFIX;
         int number = 1;
         while (siblings.caseInsensitiveField(change.field().name() + suffix) != null
-                || survey.right().schema().findField(change.name() + suffix) != null) {
+                || Objects.requireNonNull(survey).right().schema().findField(change.name() + suffix) != null) {
             number++;
             suffix = SUFFIX + number;
         }
@@ -148,7 +229,18 @@ public final class Retyping {
 
     /** A row of the real table, with the columns {@code schema} of the draft. */
     public Record convert(Record row, Schema schema) {
-        return convertStruct(row, schema.asStruct());
+        Record copied = convertStruct(row, schema.asStruct());
+        if (loose == null || layout == null) {
+            return copied;
+        }
+        LooseValues.Sparse sparse = loose.of(row);
+        if (!sparse.isEmpty()) {
+            layout.exactColumn()
+                    .ifPresent(column ->
+                            copied.setField(column.name(), sparse.exact().isEmpty() ? null : sparse.exact()));
+            LooseValues.overlay(copied, layout.filler().begin(true, true).fill(sparse.key(), sparse.value()));
+        }
+        return copied;
     }
 
     private Record convertStruct(Record from, StructType type) {
@@ -156,10 +248,10 @@ public final class Retyping {
         List<NestedField> fields = from.struct().fields();
         for (int i = 0; i < fields.size(); i++) {
             Object value = from.get(i);
-            if (value == null) {
+            NestedField field = fields.get(i);
+            if (value == null || refilled.containsKey(field.fieldId())) {
                 continue;
             }
-            NestedField field = fields.get(i);
             Successors next = successors.get(field.fieldId());
             NestedField target = type.field(next == null ? field.fieldId() : next.rightId());
             Object converted = next == null ? null : next.evidence().convert(value, target.type());

@@ -115,6 +115,13 @@ public final class RowKeys {
         return paths.size() == names.size();
     }
 
+    /** Whether a column is a key column, or is within or around one. */
+    public boolean contains(NestedField column) {
+        return paths.stream()
+                .anyMatch(path -> path.stream().anyMatch(step -> step.fieldId() == column.fieldId())
+                        || TypeUtil.indexById(StructType.of(path.getLast())).containsKey(column.fieldId()));
+    }
+
     public boolean isNested() {
         return paths.stream().anyMatch(path -> path.size() > 1);
     }

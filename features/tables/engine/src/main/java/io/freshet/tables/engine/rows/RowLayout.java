@@ -55,8 +55,6 @@ public final class RowLayout {
 
     static final String VALUE_FORMAT = "freshet.value-format";
 
-    private static final String NO_FIELDS = "The value is not an object, so its fields cannot be mapped to columns";
-
     /** A number that no field of a schema has. */
     private static final int NO_SOURCE = 0;
 
@@ -241,7 +239,7 @@ public final class RowLayout {
             return new RequiredColumns(single(VALUE, type), of.sources(), false);
         }
         if (!type.isStructType()) {
-            throw RecordErrors.because(NO_FIELDS);
+            throw RecordErrors.because(RowFiller.NO_FIELDS);
         }
         return new RequiredColumns(type.asStructType(), of.sources(), false);
     }
@@ -267,20 +265,12 @@ public final class RowLayout {
         from.setField(OFFSET, record.offset());
         from.setField(TIMESTAMP, timestamp(record.timestamp()));
         from.setField(HEADERS, headers(record));
-        Record row = filler.fill(
-                decodedKey, value.hasColumns() && decodedValue != null ? requireFields(decodedValue) : Map.of());
+        Record row = filler.fill(decodedKey, value.hasColumns() && decodedValue != null ? decodedValue : Map.of());
         if (!value.hasColumns()) {
             row.setField(VALUE, decodedValue);
         }
         row.setField(KAFKA, from);
         return row;
-    }
-
-    private static Map<?, ?> requireFields(Object decodedValue) {
-        if (decodedValue instanceof Map<?, ?> fields) {
-            return fields;
-        }
-        throw RecordErrors.because(NO_FIELDS);
     }
 
     /** Null for a record without one, and where the column cannot count so far. */

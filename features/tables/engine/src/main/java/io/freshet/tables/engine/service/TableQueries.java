@@ -9,15 +9,22 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.CatalogErrors;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.retype.MismatchAdvice;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import io.freshet.tables.engine.rows.RowLayout;
+import io.freshet.tables.engine.settings.RowSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 
@@ -75,22 +82,37 @@ final class TableQueries {
         Optional<StreamHead> head = table.flatMap(CommitStream::recorded);
         long letters = head.map(new DeadLetters(Tables.letters(warehouse, name))::remaining)
                 .orElse(0L);
+        RowSettings rows = TopicSettings.of(topic).rows();
+        String command = TableInspector.rewriteCommand(topic, rows);
+        String incomplete = Stream.concat(
+                        letters > 0
+                                ? Stream.of(incomplete(letters, command)
+                                        + table.map(TableQueries::policyAdvice).orElse(""))
+                                : Stream.empty(),
+                        table.flatMap(found -> MismatchAdvice.of(found, rows, command)).stream())
+                .collect(Collectors.joining(". "));
         return new TableState(
                 topic.topic(),
                 name.toString(),
                 table.map(Table::location).orElse(""),
-                letters > 0 ? "incomplete" : head.isPresent() ? "published" : "new",
-                letters > 0 ? incomplete(topic, letters) : "",
+                !incomplete.isEmpty() ? "incomplete" : head.isPresent() ? "published" : "new",
+                incomplete,
                 head.map(TableQueries::rows).orElse(0L),
                 table.map(Table::currentSnapshot).map(Snapshot::timestampMillis).orElse(0L),
                 offsets(topic, head));
     }
 
-    private static String incomplete(TopicTable topic, long letters) {
+    private static String incomplete(long letters, String rewriteCommand) {
         return (letters == 1 ? "1 record is a dead letter" : letters + " records are dead letters")
                 + ". freshet table dlq list shows the reasons, dlq replay retries the records, and dlq discard removes them."
                 + " If the type of a column has changed in their schema, run: "
-                + TableInspector.rewriteCommand(topic, TopicSettings.of(topic).rows());
+                + rewriteCommand;
+    }
+
+    private static String policyAdvice(Table table) {
+        return RowLayout.of(table).value() == ColumnFormat.json && MismatchPolicy.of(table) == MismatchPolicy.reject
+                ? ". To accept all valid JSON, set " + MismatchPolicy.SETTING + "=keep before the replay"
+                : "";
     }
 
     private static Optional<TableProblem> problem(TopicTable topic, Map<String, TableProblem> reported) {

@@ -67,8 +67,13 @@ public record ConfiguredArrangement(
                         .equals(table.properties().get(DeclaredTypes.PROPERTY));
     }
 
+    @Override
+    public MismatchPolicy mismatchPolicy(Table table) {
+        return mismatches.orElseGet(() -> MismatchPolicy.of(table));
+    }
+
     private boolean hasPolicy(Table table) {
-        return mismatches.isEmpty() || mismatches.get() == MismatchPolicy.of(table);
+        return mismatchPolicy(table) == MismatchPolicy.of(table);
     }
 
     private boolean isPartitioned(Table table) {
