@@ -165,7 +165,7 @@ class ColumnValuesTest {
 
     @Test
     void declarationsStayWithTheTableAndConflictsAreListed() throws IOException {
-        PublishedTopic orders = new PublishedTopic("json", "json");
+        PublishedTopic orders = new PublishedTopic("json", "json").rejectingMismatches();
         orders.topic.add(0, null, "{\"items\": [{\"price\": 5}]}");
         orders.publish(warehouse);
         orders.settings.put(TYPES, " [items.price : DECIMAL(9, 2), `a,b`:Json, _key.id:long,] ");

@@ -22,13 +22,13 @@ import org.apache.iceberg.util.ByteBuffers;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Converts JSON values for a table without writing files, so that a test can afford many cases. */
+/** Converts JSON values for a table that rejects mismatches, without writing files, so that a test can afford many cases. */
 final class ColumnsFixture {
     private final GrowingTable table;
     private final RowConverter converter;
 
     ColumnsFixture(Warehouse warehouse, Map<String, String> settings) {
-        this(new PublishedTopic("string", "json").table(warehouse), settings);
+        this(new PublishedTopic("string", "json").rejectingMismatches().table(warehouse), settings);
     }
 
     ColumnsFixture(Table stored, Map<String, String> settings) {

@@ -48,6 +48,7 @@ class FieldsTest {
 
     @Test
     void whatDoesNotFitGoesToTheDeadLettersAndIsAccountedFor() throws IOException {
+        orders.rejectingMismatches();
         topic.add(0, "a", "{\"id\": 1}");
         topic.add(0, "b", "{\"id\": \"one\"}");
         topic.add(0, "c", "no JSON");

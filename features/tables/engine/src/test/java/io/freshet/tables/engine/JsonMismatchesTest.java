@@ -70,7 +70,8 @@ class JsonMismatchesTest {
         Map<String, String> settings = new HashMap<>(orders.settings);
         settings.put("table.column.types", advice().replaceFirst(".*--column-types '(.*)'", "$1"));
         assertThat(new Rewrite(warehouse, "orders", PublishedTopic.NAME, settings, Randomness.secure())
-                .run(orders.topic.open(), new Rewrite.Accepted(false, false, false), () -> false, _ -> {})).isPresent();
+                        .run(orders.topic.open(), new Rewrite.Accepted(false, false, false), () -> false, _ -> {}))
+                .isPresent();
         assertThat(advice()).isEmpty();
     }
 

@@ -31,6 +31,12 @@ final class PublishedTopic {
         settings.put("table.value.format", valueFormat);
     }
 
+    /** JSON that does not fit is a bad record, as in the tables of release 0.5.0. */
+    PublishedTopic rejectingMismatches() {
+        settings.put("table.json.mismatches", "reject");
+        return this;
+    }
+
     Table table(Warehouse warehouse) {
         return Tables.openOrCreate(warehouse, PublishSettings.of("orders", NAME, settings));
     }

@@ -47,7 +47,7 @@ class RepairTest {
     @TempDir
     Path directory;
 
-    private final PublishedTopic orders = new PublishedTopic("string", "json");
+    private final PublishedTopic orders = new PublishedTopic("string", "json").rejectingMismatches();
 
     private Replay replay(Warehouse warehouse) {
         return new Replay(

@@ -235,7 +235,7 @@ class RetypedColumnsTest {
         try (SchemaTopic topic = new SchemaTopic(directory, "raw", "json", TypeMapping.V2)) {
             topic.published.topic.add(0, "k", "{\"v\":\"7\"}");
             topic.published.topic.add(0, "k", "{\"v\":8}");
-            assertThat(values(topic)).containsExactly("7");
+            assertThat(values(topic)).containsExactly("7", "null");
         }
     }
 }
