@@ -2,13 +2,15 @@
 package io.freshet.tables.engine.formats;
 
 import java.util.AbstractMap;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a value whose schema names them, as a map that cannot be changed. It costs one array, where a hash map has an entry for each. */
@@ -19,9 +21,9 @@ final class FieldValues extends AbstractMap<String, @Nullable Object> {
     /** Shared by all values of a schema. */
     record Names(List<String> inOrder, Map<String, Integer> positions) {
         static Names of(List<String> inOrder) {
-            return new Names(
-                    List.copyOf(inOrder),
-                    IntStream.range(0, inOrder.size()).boxed().collect(Collectors.toMap(inOrder::get, i -> i)));
+            Map<String, Integer> positions = new LinkedHashMap<>();
+            inOrder.forEach(name -> positions.put(name, positions.size()));
+            return new Names(List.copyOf(inOrder), positions);
         }
     }
 
@@ -51,6 +53,17 @@ final class FieldValues extends AbstractMap<String, @Nullable Object> {
         for (int i = 0; i < values.length; i++) {
             action.accept(names.inOrder.get(i), values[i]);
         }
+    }
+
+    /** The inherited views would build {@link #entrySet} for each value. */
+    @Override
+    public Set<String> keySet() {
+        return Collections.unmodifiableSet(names.positions.keySet());
+    }
+
+    @Override
+    public Collection<@Nullable Object> values() {
+        return Collections.unmodifiableList(Arrays.asList(values));
     }
 
     @Override
