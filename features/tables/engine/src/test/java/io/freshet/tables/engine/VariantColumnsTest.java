@@ -180,6 +180,26 @@ class VariantColumnsTest {
     }
 
     @Test
+    void aRewriteConvertsRowsWhoseRecordsAreGone() throws IOException {
+        publish("{'v':{'a':1}}", "{'v':[1e400]}", "{'v':'text'}");
+        orders.topic.deleteBefore(0, 3);
+
+        rewrite("v:variant");
+        assertThat(verifiedRows()).containsExactly("v={'a':1}", "v=[null], _exact={v[0]=1e400}", "v='text'");
+
+        rewrite("v:json");
+        assertThat(verifiedRows()).containsExactly("v={'a':1}", "v=[1e400]", "v='text'");
+    }
+
+    @Test
+    void anUnpairedSurrogateAffectsOnlyItsString() throws IOException {
+        declare("*:variant");
+        publish("{'a':'x\\ud800','b':1}");
+
+        assertThat(verifiedRows()).containsExactly("value={'a':'x\uFFFD','b':1}, _exact={*.a='x\\ud800'}");
+    }
+
+    @Test
     void theWholeValueDoesNotTakeTheColumnOfAField() throws IOException {
         publish("{'value':1}");
         declare("*:json");

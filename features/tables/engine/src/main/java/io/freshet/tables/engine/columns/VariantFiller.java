@@ -109,7 +109,7 @@ final class VariantFiller extends Filler {
     private VariantValue convert(@Nullable Object value, ExactValues exact) {
         return switch (value) {
             case null -> Variants.ofNull();
-            case String text -> Variants.of(Text.requireWhole(text, path));
+            case String text -> string(text, exact);
             case Boolean flag -> Variants.of(flag.booleanValue());
             case Number number -> VariantNumbers.of(number, exact);
             case EmbeddedJson json -> convert(parsed.get(json), exact);
@@ -133,6 +133,14 @@ final class VariantFiller extends Filler {
             }
             default -> Variants.of(JsonText.ofScalar(value));
         };
+    }
+
+    private static VariantValue string(String text, ExactValues exact) {
+        if (Text.isWhole(text)) {
+            return Variants.of(text);
+        }
+        exact.add(ExactValues.json(text));
+        return Variants.of(Text.nearest(text));
     }
 
     private VariantValue object(Map<?, ?> fields, ExactValues exact) {

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.retype;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.ExactEntry;
+import io.freshet.tables.engine.columns.VariantValues;
 import io.freshet.tables.engine.formats.JsonDecoder;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.RowLayout;
@@ -23,6 +24,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.variants.Variant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +115,7 @@ final class LooseValues {
     }
 
     /** @param inner converts the value of a field, an element or a map value */
-    private Object decoded(
+    private @Nullable Object decoded(
             Object stored, BiFunction<NestedField, @Nullable Object, @Nullable Object> inner, Type type) {
         if (stored instanceof List<?> list) {
             List<@Nullable Object> elements = new ArrayList<>(list.size());
@@ -133,6 +135,9 @@ final class LooseValues {
                         fields.put(nameOf(column), value);
                     }
                 }
+            }
+            case Variant variant -> {
+                return VariantValues.decode(variant);
             }
             case byte[] fixed -> {
                 return ByteBuffer.wrap(fixed);
@@ -182,6 +187,7 @@ final class LooseValues {
             case List<?> list
             when step instanceof Integer index && index < list.size() -> find(null, list.get(index), rest, isReplaced);
             case Map<?, ?> map -> find(null, valueAt(map, step), rest, isReplaced);
+            case Variant variant when isReplaced -> find(null, VariantValues.decode(variant), steps, true);
             default -> new Target(false, stored);
         };
     }
