@@ -130,6 +130,20 @@ class JsonMismatchesTest {
     }
 
     @Test
+    void tableWithABranchIsNotRewritten() throws IOException {
+        publish("{'p':1}");
+        orders.table(warehouse).manageSnapshots().createBranch("audit").commit();
+
+        publish("{'p':1.5}");
+        assertThat(rows()).containsExactly("{p=1}", "{_exact={p=1.5}}");
+
+        orders.table(warehouse).manageSnapshots().removeBranch("audit").commit();
+        publish();
+        assertThat(rows()).containsExactly("{p=1.0}", "{p=1.5}");
+        assertThat(advice()).isEmpty();
+    }
+
+    @Test
     void largeTableKeepsTheFractionUntilTheCommandOfItsStatus() throws IOException {
         publish("{'p':1,'at':[1]}");
         Table table = orders.table(warehouse);

@@ -39,7 +39,7 @@ final class RepairedTopic {
 
     RepairedTopic(String keyFormat, DeleteMode mode, int formatVersion) {
         this.mode = mode;
-        published = new PublishedTopic(keyFormat, "json");
+        published = new PublishedTopic(keyFormat, "json").rejectingMismatches();
         topic = published.topic;
         published.settings.putAll(Map.of(
                 "table.mode", "upsert", "table.deletes", mode.name(), "table.format.version", "" + formatVersion));

@@ -247,7 +247,7 @@ class RewriteTest extends RewriteFixture {
         orders.settings.remove("table.envelope");
         orders.topic.add(0, (String) null, "{\"price\": 5, \"tags\": {\"a\": \"x\"}}");
         orders.topic.add(0, (String) null, "{\"price\": 6, \"tags\": {\"b\": \"y\"}}");
-        orders.publish(warehouse);
+        orders.rejectingMismatches().publish(warehouse);
         orders.topic.deleteBefore(0, 1);
         orders.settings.put("table.column.types", "price:decimal(10,2), tags:map<string,string>");
         assertThat(wrongColumns())
@@ -327,7 +327,7 @@ class RewriteTest extends RewriteFixture {
         String event = "{\"op\":\"%s\",\"after\":{\"id\":1,\"n\":%d,\"data\":\"%s\"}}";
         orders.topic.add(0, (String) null, event.formatted("c", 1, "bGFyZ2U="));
         orders.topic.add(0, (String) null, event.formatted("u", 2, "__debezium_unavailable_value"));
-        orders.publish(warehouse);
+        orders.rejectingMismatches().publish(warehouse);
         orders.topic.deleteBefore(0, 1);
         orders.settings.put("table.column.types", "data:binary");
 

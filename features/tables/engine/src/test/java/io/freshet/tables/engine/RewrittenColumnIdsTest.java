@@ -369,6 +369,7 @@ class RewrittenColumnIdsTest {
 
     @Test
     void aRenamedColumnWithOldValuesIsLeftAlone() throws IOException {
+        orders.rejectingMismatches();
         publish("{'id':1,'price':'free'}");
         orders.topic.deleteBefore(0, 1);
         orders.settings.put("table.column.types", "price:long");

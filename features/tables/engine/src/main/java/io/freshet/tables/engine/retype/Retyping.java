@@ -90,7 +90,9 @@ public final class Retyping {
             }
         }
         loose = keeps ? new LooseValues(table, refilled, survey == null) : null;
-        Schema after = new Schema(retyped(before.asStruct()).asStructType().fields());
+        Schema columns = new Schema(retyped(before.asStruct()).asStructType().fields());
+        boolean keepsIdentifier = before.identifierFieldIds().stream().allMatch(id -> columns.findField(id) != null);
+        Schema after = keepsIdentifier ? new Schema(columns.columns(), before.identifierFieldIds()) : columns;
         ColumnAliases names = NameTransfer.of(table, after, survey == null ? table : survey.namesFor(table));
         for (Successors next : successors.values()) {
             names = names.withOldValues(

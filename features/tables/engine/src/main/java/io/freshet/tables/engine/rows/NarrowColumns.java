@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Types.NestedField;
@@ -32,8 +33,15 @@ public final class NarrowColumns {
         String bytes = current == null ? "0" : current.summary().get(SnapshotSummary.TOTAL_FILE_SIZE_PROP);
         mayRewrite = bytes != null
                 && Long.parseLong(bytes) <= MAX_TABLE_BYTES
+                && !hasOtherBranch(committed)
                 && !Integer.toString(committed.schema().schemaId())
                         .equals(committed.properties().get(FAILED_PROPERTY));
+    }
+
+    /** Branches share the table's columns, so their rows would lose the values of a replaced one. */
+    private static boolean hasOtherBranch(Table table) {
+        return table.refs().entrySet().stream()
+                .anyMatch(ref -> ref.getValue().isBranch() && !ref.getKey().equals(SnapshotRef.MAIN_BRANCH));
     }
 
     /** Those of the numbers, by field path, whose columns are too narrow for them and can be replaced. */
