@@ -54,6 +54,11 @@ final class BackfillCommand implements Callable<Integer> {
             description = "Continue even if records that are currently rows would become dead letters.")
     boolean acceptsDeadLetters;
 
+    @Option(
+            names = "--restore-erased",
+            description = "Also publish the records whose rows or dead letters were erased or have expired.")
+    boolean restoresErased;
+
     @Option(names = "--abort", description = "Abort a running or killed backfill of this table, and delete its files.")
     boolean isAbort;
 
@@ -78,7 +83,8 @@ final class BackfillCommand implements Callable<Integer> {
                 print.json(Map.of("aborted", files.isPresent(), "files", files.orElse(0)));
                 return 0;
             }
-            Optional<Backfill.Done> done = table.backfill(first, last, acceptsDeadLetters, stop::isGiven, this::report);
+            Optional<Backfill.Done> done =
+                    table.backfill(first, last, acceptsDeadLetters, restoresErased, stop::isGiven, this::report);
             if (done.isEmpty()) {
                 print.progress("Stopped. The table is unchanged");
                 return STOPPED;

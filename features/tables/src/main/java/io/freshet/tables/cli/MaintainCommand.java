@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compacts the small data files of a table and removes deleted rows from them, merges manifests, expires"
                     + " old snapshots (history.expire.* in the table properties), and deletes orphan files.",
+            "Also removes the rows and dead letters that are older than the topic's table.row.retention.ms.",
             "Publishing continues during maintenance. Run it about once an hour."
         },
         mixinStandardHelpOptions = true,

@@ -48,6 +48,12 @@ final class RollbackCommand implements Callable<Integer> {
     @Nullable
     Long snapshot;
 
+    @Option(
+            names = "--restore-erased",
+            description =
+                    "Continue even if rows or dead letters return that were erased or have expired since the snapshot.")
+    boolean restoresErased;
+
     @SuppressWarnings("NullAway.Init")
     RollbackCommand() {}
 
@@ -63,7 +69,7 @@ final class RollbackCommand implements Callable<Integer> {
                 print.json(all);
                 return 0;
             }
-            TableSnapshot now = Tables.rollBack(warehouse, name, snapshot);
+            TableSnapshot now = Tables.rollBack(warehouse, name, snapshot, restoresErased);
             print.text("Rolled back %s to snapshot %d, next offsets %s", name, now.id(), now.nextOffsets());
             print.json(now);
             return 0;

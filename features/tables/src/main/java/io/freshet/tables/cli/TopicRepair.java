@@ -99,15 +99,18 @@ public final class TopicRepair implements AutoCloseable {
      * Writes a range of the topic into the table again; see {@link Backfill#run}.
      *
      * @param acceptsDeadLetters whether records may become dead letters that are rows now
+     * @param restoresErased whether erased and expired records are published again
      */
     public Optional<Backfill.Done> backfill(
             LogPoint from,
             LogPoint to,
             boolean acceptsDeadLetters,
+            boolean restoresErased,
             BooleanSupplier isStopped,
             Consumer<Backfill.Progress> listener) {
         try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
-            Backfill backfill = repair.backfill().acceptingDeadLetters(acceptsDeadLetters);
+            Backfill backfill =
+                    repair.backfill().acceptingDeadLetters(acceptsDeadLetters).restoringErased(restoresErased);
             return Warehouse.changing(() -> backfill.run(log, from, to, isStopped, listener));
         }
     }

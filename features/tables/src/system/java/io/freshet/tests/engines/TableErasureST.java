@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** PyIceberg and Spark delete rows, rename columns, compact and expire snapshots while a broker writes the tables. */
+/** PyIceberg and Spark delete rows, rename columns, compact and expire snapshots while a broker writes the tables. No repair restores the rows. */
 @Slow.Tables
 @LongRun
 @RunsAlone
@@ -99,6 +99,8 @@ class TableErasureST {
             createTables();
             eraseUnderTraffic();
             eraseWhileIdle();
+            verify();
+            repair();
             renameUnderTraffic();
             verify();
         } finally {
@@ -246,16 +248,32 @@ class TableErasureST {
         return pairs;
     }
 
+    private void repair() throws Exception {
+        for (String topic : TOPICS) {
+            succeed("backfill", topic);
+            succeed("rewrite", topic);
+            succeed("seek", topic, "--to", "earliest");
+        }
+        assertRows("repairs");
+        verify();
+    }
+
     private void verify() throws Exception {
         for (String topic : TOPICS) {
-            Command verify =
-                    table("verify", topic, "--http", cluster.http(1), "--bootstrap-server", cluster.bootstrap());
-            System.out.println(verify.output());
-            assertThat(verify.output())
-                    .as("%s", verify)
-                    .contains("missing from the table", "Another engine has deleted")
-                    .doesNotContain("duplicate", "outdated", "Key index differs");
+            assertThat(succeed("verify", topic).output()).contains("Sound:");
         }
+    }
+
+    private Command succeed(String command, String topic, String... options) throws Exception {
+        Command done = table(
+                command,
+                topic,
+                Stream.concat(
+                                Stream.of(options),
+                                Stream.of("--http", cluster.http(1), "--bootstrap-server", cluster.bootstrap()))
+                        .toArray(String[]::new));
+        assertThat(done.code()).as("%s", done).isZero();
+        return done;
     }
 
     private static Command table(String command, String topic, String... options) throws Exception {

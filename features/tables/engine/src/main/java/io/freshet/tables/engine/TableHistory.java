@@ -4,11 +4,15 @@ package io.freshet.tables.engine;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.CommitStream;
+import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.Rewrites;
 import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.index.DeleteMode;
 import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
+import io.freshet.tables.engine.repair.ErasureScan;
 import io.freshet.tables.engine.rows.KeyColumns;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +52,22 @@ public final class TableHistory {
                 Instant.ofEpochMilli(snapshot.timestampMillis()).toString(),
                 Long.parseLong(rows),
                 next);
+    }
+
+    /** INVALID if a rollback to the snapshot would restore rows or dead letters that were removed on purpose. */
+    void requireNoErasureSince(long snapshotId, DeadLetters letters) {
+        if (SnapshotUtil.currentAncestorIds(table).contains(snapshotId)
+                && (Erasures.existSince(table, snapshotId)
+                        || CommitStream.recorded(table)
+                                .filter(head -> ErasureScan.lacksLetters(table, letters, head))
+                                .isPresent())) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Rows or dead letters of " + table.name() + " were erased or have expired since snapshot "
+                            + snapshotId
+                            + ", and a rollback restores them, so nothing was changed. Select a later snapshot, use freshet table backfill,"
+                            + " or confirm with --restore-erased");
+        }
     }
 
     /** Publishers notice, for their next commit no longer follows. Dead letters go back when one starts or goes on. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.Marks;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
@@ -26,9 +27,11 @@ public record TableRange(LogPoint from, LogPoint to) {
      * Returns the committed counts for this range, by partition. The range is extended to commit boundaries, because counts and digests are
      * known only there. Fails with INVALID if no part of it is published.
      *
+     * @param pending corrections that {@code head} has, but the table has not
      * @param topic resolves timestamps to offsets
      */
-    public Map<Integer, PartitionProgress> counted(Table table, StreamHead head, Optional<TopicLog> topic) {
+    public Map<Integer, PartitionProgress> counted(
+            Table table, StreamHead head, Map<Integer, Correction.Range> pending, Optional<TopicLog> topic) {
         if (KeyColumns.of(table).isPresent()) {
             throw invalid("The table " + table.name()
                     + " is an upsert table and can only be verified as a whole; omit --from and --to");
@@ -41,7 +44,7 @@ public record TableRange(LogPoint from, LogPoint to) {
                         "Looking up offsets by timestamp requires access to the topic; add " + "--bootstrap-server"))
                 .offsetsAt(timeMs);
         Map<Integer, Long> ends = to.within(published, offsetsAt);
-        Marks marks = Marks.of(table);
+        Marks marks = Marks.of(table, pending);
         Map<Integer, PartitionProgress> counted = new HashMap<>();
         from.within(published, offsetsAt).forEach((partition, start) -> {
             long end = ends.getOrDefault(partition, start);

@@ -25,6 +25,7 @@ import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
 import io.freshet.tables.engine.maintenance.LostFiles;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
+import io.freshet.tables.engine.repair.RowExpiry;
 import io.freshet.tables.engine.retype.WrongColumns;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.KeyColumns;
@@ -101,6 +102,7 @@ public final class Tables {
             CommitListener listener) {
         Table table = openOrCreate(warehouse, settings);
         requireFormats(settings, RowLayout.of(table));
+        RowExpiry.configure(table, settings.rows());
         WrongColumns.check(table, log, settings.rows());
         new Publisher(
                         table,
@@ -286,7 +288,11 @@ public final class Tables {
         Map<String, TableMaintenance.Done> done = new LinkedHashMap<>();
         Rewrites.align(table); // compaction with the columns of another snapshot would lose values
         new ColumnIdRepair(table, Randomness.secure()).run();
-        done.put(table.name(), maintenance.run(table, Set.of()));
+        try {
+            RowExpiry.run(table, letters, maintenance.clock().wallMs(), Randomness.secure());
+        } finally { // a problem with the dead letters must not let the table's files accumulate
+            done.put(table.name(), maintenance.run(table, Set.of()));
+        }
         letters.find().ifPresent(found -> {
             // The newest commit may name a file of letters that is still to be added.
             Set<String> kept = new HashSet<>();
@@ -318,6 +324,17 @@ public final class Tables {
 
     /** Rolls a table and its offsets back to a snapshot. Fails with INVALID if no snapshot with this ID records offsets. */
     public static TableSnapshot rollBack(Warehouse warehouse, TableName name, long snapshotId) {
-        return Warehouse.changing(() -> new TableHistory(warehouse.open(name)).rollBack(snapshotId));
+        return rollBack(warehouse, name, snapshotId, false);
+    }
+
+    /** @param restoresErased whether rows and dead letters may return that were erased or have expired since; otherwise that is INVALID */
+    public static TableSnapshot rollBack(Warehouse warehouse, TableName name, long snapshotId, boolean restoresErased) {
+        return Warehouse.changing(() -> {
+            TableHistory history = new TableHistory(warehouse.open(name));
+            if (!restoresErased) {
+                history.requireNoErasureSince(snapshotId, new DeadLetters(letters(warehouse, name)));
+            }
+            return history.rollBack(snapshotId);
+        });
     }
 }

@@ -198,18 +198,21 @@ class ErasureTest extends RewriteFixture {
     }
 
     @Test
-    void verifyReportsTheDeleteAfterItsSnapshotHasExpired() {
+    void verifyReportsTheChangeOfAnotherEngineAfterItsSnapshotHasExpired() {
         publishThree("append");
-        deleteNewest(table());
-        long delete = table().currentSnapshot().snapshotId();
+        Deletions.update(table(), row -> row.setField("id", 9L)).commit();
+        long update = table().currentSnapshot().snapshotId();
         publish();
         expire(table());
 
         List<String> findings = Tables.verify(warehouse, NAME, TableRange.WHOLE, Optional.empty(), Map.of())
                 .findings();
 
-        assertThat(findings).hasSize(2).startsWith("Partition 0: the commits added 3 rows, but the table contains 2");
-        assertThat(findings.get(1)).contains("Another engine", "delete in snapshot " + delete);
+        assertThat(findings)
+                .hasSize(2)
+                .startsWith(
+                        "Partition 0: the row count is correct, but the rows differ from those that were published");
+        assertThat(findings.get(1)).contains("Another engine", "overwrite in snapshot " + update);
     }
 
     @Test
@@ -220,14 +223,9 @@ class ErasureTest extends RewriteFixture {
         expire(table());
         TableRepair repair = new TableRepair(warehouse, settings(), Randomness.secure());
 
-        assertThatThrownBy(() -> repair.backfill()
-                        .run(
-                                orders.topic.open(),
-                                LogPoint.parse("1"),
-                                LogPoint.parse("latest"),
-                                () -> false,
-                                progress -> {}))
-                .hasMessageContaining("omit --from");
+        repair.backfill()
+                .run(orders.topic.open(), LogPoint.parse("1"), LogPoint.parse("latest"), () -> false, progress -> {});
+        assertThat(rows()).containsExactly(old(0, 0, 0), old(1, 1, 0));
         repair.seek().startOver(orders.topic.open(), LogPoint.parse("latest"), false);
         assertThat(rows()).isEmpty();
     }

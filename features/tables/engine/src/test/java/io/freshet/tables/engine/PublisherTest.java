@@ -260,7 +260,7 @@ class PublisherTest {
             publish(warehouse);
             Table table = table(warehouse, ColumnFormat.string);
             DataFile file = table.newScan().planFiles().iterator().next().file();
-            table.newDelete().deleteFile(file).commit();
+            Deletions.asFault(table, table.newDelete().deleteFile(file));
             assertThat(check(warehouse).findings())
                     .containsExactly(
                             "Partition 0: 2 records of the topic are missing from the table",

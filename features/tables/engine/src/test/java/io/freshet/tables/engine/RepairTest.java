@@ -87,7 +87,11 @@ class RepairTest {
                     .containsExactly(
                             "Partition 0: 2 rows belong to aborted transactions; remove them with freshet table seek --to 0:6");
 
-            new Seek(orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure())
+            new Seek(
+                            orders.table(warehouse),
+                            Tables.letters(warehouse, PublishedTopic.NAME),
+                            RowSettings.of(orders.settings),
+                            Randomness.secure())
                     .run(orders.topic.open(), LogPoint.parse("0:6"));
             orders.publish(warehouse);
             requireIntact(warehouse);
@@ -220,7 +224,7 @@ class RepairTest {
     }
 
     @Test
-    void aBackfillRepairsWhatWasDeletedByMistakeAndKeepsTheRest() throws IOException {
+    void aBackfillRepairsWhatWasLostAndKeepsTheRest() throws IOException {
         try (Warehouse warehouse = Warehouse.create(directory)) {
             publishLetters(warehouse);
             orders.topic.addGap(0, 2);
@@ -229,7 +233,7 @@ class RepairTest {
             List<String> rows = orders.rows(warehouse);
             Table table = orders.table(warehouse);
             DataFile file = table.newScan().planFiles().iterator().next().file();
-            table.newDelete().deleteFile(file).commit();
+            Deletions.asFault(table, table.newDelete().deleteFile(file));
             assertThat(orders.check(warehouse).findings()).isNotEmpty();
             Backfill.Done done = backfill(warehouse, EARLIEST, LATEST).orElseThrow();
             assertThat(done.rows()).isEqualTo(rows.size());
@@ -390,7 +394,10 @@ class RepairTest {
             publishLetters(warehouse);
             add(5);
             Seek seek = new Seek(
-                    orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure());
+                    orders.table(warehouse),
+                    Tables.letters(warehouse, PublishedTopic.NAME),
+                    RowSettings.of(orders.settings),
+                    Randomness.secure());
             assertThat(seek.plan(orders.topic.open(), LogPoint.parse("0:9")))
                     .containsEntry(0, new Seek.Step(7, 9, 2, 0));
             seek.run(orders.topic.open(), LogPoint.parse("0:9"));
@@ -419,7 +426,10 @@ class RepairTest {
             orders.publish(warehouse);
             fixColumn(warehouse);
             Seek seek = new Seek(
-                    orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure());
+                    orders.table(warehouse),
+                    Tables.letters(warehouse, PublishedTopic.NAME),
+                    RowSettings.of(orders.settings),
+                    Randomness.secure());
             assertThatThrownBy(() -> seek.run(orders.topic.open(), LogPoint.parse("3")))
                     .hasMessageContaining("--to earliest");
             assertThat(seek.run(orders.topic.open(), EARLIEST).values())

@@ -11,6 +11,7 @@ import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.repair.Rewrite;
 import io.freshet.tables.engine.repair.Seek;
 import io.freshet.tables.engine.rows.LiveRows;
+import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.topic.TimeOrderedLog;
 import io.freshet.tables.engine.topic.TopicLog;
 import java.io.IOException;
@@ -87,7 +88,11 @@ class RowIdentityTest {
     }
 
     private Seek seek() {
-        return new Seek(table(), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure());
+        return new Seek(
+                table(),
+                Tables.letters(warehouse, PublishedTopic.NAME),
+                RowSettings.of(orders.settings),
+                Randomness.secure());
     }
 
     private void rewrite() {

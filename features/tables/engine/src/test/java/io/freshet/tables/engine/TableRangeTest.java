@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +81,8 @@ class TableRangeTest {
 
     @Test
     void damageIsFoundInItsRangeOnly() {
-        orders.table(warehouse).newDelete().deleteFile(files.get(0)).commit();
+        Table table = orders.table(warehouse);
+        Deletions.asFault(table, table.newDelete().deleteFile(files.get(0)));
         orders.table(warehouse).newFastAppend().appendFile(files.get(2)).commit();
 
         assertThat(verify("0", "5").findings()).anyMatch(finding -> finding.contains("the table contains 0"));

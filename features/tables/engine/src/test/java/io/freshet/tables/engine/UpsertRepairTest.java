@@ -187,11 +187,8 @@ class UpsertRepairTest {
         write(2, "deleted");
         delete(2);
         publishAndFix();
-        orders.published
-                .table(warehouse)
-                .newDelete()
-                .deleteFromRowFilter(Expressions.alwaysTrue())
-                .commit();
+        Table table = orders.published.table(warehouse);
+        Deletions.asFault(table, table.newDelete().deleteFromRowFilter(Expressions.alwaysTrue()));
         assertThat(orders.backfill(warehouse, "earliest", "latest").rows()).isOne();
         orders.assertValid(warehouse);
 
@@ -237,7 +234,10 @@ class UpsertRepairTest {
                 .deleteFromRowFilter(Expressions.alwaysTrue())
                 .commit();
 
-        orders.backfill(warehouse, "earliest", "latest");
+        orders.repair(warehouse)
+                .backfill()
+                .restoringErased(true)
+                .run(orders.topic.open(), LogPoint.parse("earliest"), LogPoint.parse("latest"), () -> false, _ -> {});
 
         assertThat(rows()).containsExactly("1 new", "2 new", "3 new");
         add(0, "{'id':5}", "no JSON");

@@ -194,7 +194,7 @@ class UpsertTest {
             assertThat(orders.check(warehouse).findings()).isEmpty();
 
             Table table = orders.table(warehouse);
-            table.newDelete().deleteFromRowFilter(Expressions.alwaysTrue()).commit();
+            Deletions.asFault(table, table.newDelete().deleteFromRowFilter(Expressions.alwaysTrue()));
             assertThat(orders.check(warehouse).findings()).isNotEmpty();
         }
     }

@@ -117,7 +117,7 @@ class UpsertVerifyTest {
                 table.newRowDelta().validateFromSnapshot(table.currentSnapshot().snapshotId());
         files.forEach(file -> file.deletes().forEach(delta::removeDeletes));
         wrong.finish().forEach(delta::addDeletes);
-        delta.commit();
+        Deletions.asFault(table, delta);
     }
 
     @ParameterizedTest

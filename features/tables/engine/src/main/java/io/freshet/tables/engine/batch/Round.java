@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.ValueKind;
+import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
@@ -14,6 +15,7 @@ import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.SchemaIds;
 import io.freshet.tables.engine.formats.TypeMapping;
+import io.freshet.tables.engine.rows.OffsetRuns;
 import io.freshet.tables.engine.settings.BadRecords;
 import io.freshet.tables.engine.settings.Envelope;
 import io.freshet.tables.engine.settings.RowSettings;
@@ -54,6 +56,7 @@ public final class Round {
     private final @Nullable DeadLetters deadLetters;
 
     private final boolean isUpsert;
+    private final OffsetRuns withheld;
     private final RowBatch batch;
     private final Map<Integer, Count> counts = new HashMap<>();
     private final Supplier<Trial> trials;
@@ -79,7 +82,7 @@ public final class Round {
         boolean hasWarned;
     }
 
-    /** @param from progress before it */
+    /** @param from progress before it; empty if it does not continue the table */
     public Round(
             Table table,
             RowSettings settings,
@@ -95,6 +98,7 @@ public final class Round {
                 && settings.mode() == TableMode.append
                 && TypeMapping.of(table) != TypeMapping.V1;
         isUpsert = settings.mode() == TableMode.upsert;
+        withheld = from.isEmpty() ? new OffsetRuns() : Erasures.withheld(table);
         batch = new RowBatch(table, settings, decoders, commitId, from);
         this.decoders = decoders;
         trials = () -> new Trial(table, settings, decoders);
@@ -185,6 +189,9 @@ public final class Round {
         }
         if (blocker != null) {
             unread.putIfAbsent(record.partition(), record.offset());
+        } else if (withheld.contains(record.partition(), record.offset())) {
+            count.rows += isUpsert ? 1 : 0; // like a replaced row
+            count.skipped += isUpsert ? 0 : 1;
         } else if (skipsTombstones && converted.record().value() == null) {
             count.skipped++;
         } else if (converted.isFitting()) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,7 +44,21 @@ public record Correction(
     }
 
     /** Offsets from {@code from} up to, and without, {@code to}, and what is counted more for them. */
-    public record Range(long from, long to, ProgressChange change) {}
+    public record Range(long from, long to, ProgressChange change) {
+        /** Both changes, in a range that covers both. */
+        public Range plus(Range other) {
+            return new Range(Math.min(from, other.from), Math.max(to, other.to), change.plus(other.change));
+        }
+    }
+
+    /** The counts after these corrections. */
+    public static Map<Integer, PartitionProgress> apply(
+            Map<Integer, Range> ranges, Map<Integer, PartitionProgress> before) {
+        Map<Integer, PartitionProgress> after = new HashMap<>(before);
+        ranges.forEach((partition, range) ->
+                after.computeIfPresent(partition, (_, progress) -> progress.plus(range.change())));
+        return after;
+    }
 
     /** What {@code snapshot} has corrected. */
     public static Map<Integer, Range> of(Snapshot snapshot) {

@@ -29,6 +29,9 @@ public final class DraftTable implements TableOperations {
             CommitPriority.PROPERTY,
             SavedHead.PROPERTY,
             ForeignChange.PROPERTY,
+            ForeignDeletes.PROPERTY.name(),
+            Erasures.PROPERTY.name(),
+            Erasures.WITHHELD.name(),
             Claim.ID,
             Correction.LAST,
             DeleteMode.PROPERTY);

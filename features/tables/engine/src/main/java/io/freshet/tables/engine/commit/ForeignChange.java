@@ -2,6 +2,7 @@
 package io.freshet.tables.engine.commit;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
 
 /** The latest commit in which another engine added or deleted rows. A table property keeps it after its snapshot has expired. */
 public final class ForeignChange {
@@ -38,7 +40,7 @@ public final class ForeignChange {
                 .or(() -> Optional.ofNullable(properties.get(PROPERTY)));
     }
 
-    private static boolean isOne(Snapshot snapshot) {
+    static boolean isOne(Snapshot snapshot) {
         return snapshot.summary() != null
                 && !StreamHead.isIn(snapshot)
                 && !DataOperations.REPLACE.equals(snapshot.operation())
@@ -50,11 +52,16 @@ public final class ForeignChange {
                                 !snapshot.summary().getOrDefault(count, "0").equals("0"));
     }
 
-    /** Records the change of {@code table} in a transaction on it. */
+    /** Records the change of {@code table} and its {@link ForeignDeletes} in a transaction on it. */
     static void save(Table table, Transaction transaction) {
-        of(table)
-                .filter(change -> !change.equals(table.properties().get(PROPERTY)))
-                .ifPresent(change ->
-                        transaction.updateProperties().set(PROPERTY, change).commit());
+        Map<String, String> changed = new HashMap<>();
+        of(table).ifPresent(change -> changed.put(PROPERTY, change));
+        ForeignDeletes.toSave(table, changed.getOrDefault(PROPERTY, ""))
+                .ifPresent(text -> changed.put(ForeignDeletes.PROPERTY.name(), text));
+        if (!table.properties().entrySet().containsAll(changed.entrySet())) {
+            UpdateProperties update = transaction.updateProperties();
+            changed.forEach(update::set);
+            update.commit();
+        }
     }
 }

@@ -23,8 +23,14 @@ public final class Marks {
 
     /** Of the history that led to the current snapshot. */
     public static Marks of(Table table) {
+        return of(table, Map.of());
+    }
+
+    /** The same after a correction that is not committed. */
+    public static Marks of(Table table, Map<Integer, Correction.Range> pending) {
         Marks marks = new Marks();
         Map<Integer, List<Correction.Range>> corrections = new HashMap<>();
+        pending.forEach((partition, range) -> corrections.put(partition, new ArrayList<>(List.of(range))));
         for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
             StreamHead.of(snapshot)
                     .ifPresent(head -> head.partitions()
@@ -37,7 +43,7 @@ public final class Marks {
         }
         if (marks.byPartition.isEmpty()) {
             CommitStream.recorded(table)
-                    .ifPresent(head -> head.partitions()
+                    .ifPresent(head -> Correction.apply(pending, head.partitions())
                             .forEach((partition, progress) -> marks.add(partition, progress, List.of())));
         }
         return marks;

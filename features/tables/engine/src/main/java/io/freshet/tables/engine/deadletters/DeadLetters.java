@@ -207,6 +207,22 @@ public final class DeadLetters {
         return Math.max(0, stored + unsettled);
     }
 
+    /** Whether dead letters that {@code head} has counted may have been deleted. Reads only metadata. */
+    public boolean mayLackSome(StreamHead head) {
+        long counted = count(head.deadLetterProgress());
+        Optional<Table> letters = counted == 0 ? Optional.empty() : find();
+        Map<Integer, PartitionProgress> written = letters.flatMap(found -> new CommitStream(found).peek())
+                .map(StreamHead::partitions)
+                .orElse(Map.of());
+        boolean isInFlight = (head.deadLetters().isPresent() || head.withdrawn().isPresent())
+                && !isWithin(head.deadLetterProgress(), written);
+        boolean hasKeyDeletes = letters.map(Table::currentSnapshot)
+                .filter(snapshot ->
+                        PropertyUtil.propertyAsLong(snapshot.summary(), SnapshotSummary.TOTAL_EQ_DELETES_PROP, 0) > 0)
+                .isPresent();
+        return counted > 0 && !isInFlight && (hasKeyDeletes || remaining(head) < counted);
+    }
+
     private static long count(Map<Integer, PartitionProgress> partitions) {
         return partitions.values().stream().mapToLong(PartitionProgress::rows).sum();
     }

@@ -66,6 +66,10 @@ public final class TableMaintenance {
         return new Done(compaction.before(), compaction.after(), manifestsBefore, manifestsAfter, expired, orphans);
     }
 
+    public Clock clock() {
+        return clock;
+    }
+
     /** Only larger files of small ones. */
     public Done compact(Table table) {
         Compaction compaction = new Compaction(table, randomness, limits.fileBytes());

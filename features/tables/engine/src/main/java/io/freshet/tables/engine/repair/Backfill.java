@@ -7,7 +7,6 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.batch.Trial;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.Correction;
-import io.freshet.tables.engine.commit.ForeignChange;
 import io.freshet.tables.engine.commit.Marks;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.TablePosition;
@@ -23,7 +22,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.util.SnapshotUtil;
 
 /**
  * Republishes a range of a topic. Rows are rebuilt from the log with the current settings, and one commit replaces the old rows and their
@@ -39,6 +37,7 @@ public final class Backfill {
     private final Randomness randomness;
     private final Corrector corrector;
     private boolean acceptsDeadLetters;
+    private boolean restoresErased;
 
     /** How far it is, in offsets. */
     public record Progress(long done, long all) {}
@@ -49,7 +48,7 @@ public final class Backfill {
      * @param ranges that were replaced, by partition. They begin and end where commits of publishers did
      * @param replaced rows that were there before
      * @param lost records that were in the table's count, and are neither in the topic nor in the table any more
-     * @param stay how many records of an upsert table were left as they are, by the reason
+     * @param stay how many records were left as they are, by the reason
      */
     public record Done(
             Map<Integer, OffsetRange> ranges,
@@ -72,6 +71,12 @@ public final class Backfill {
     /** Lets records become dead letters that are rows now; else that ends it. */
     public Backfill acceptingDeadLetters(boolean accepts) {
         acceptsDeadLetters = accepts;
+        return this;
+    }
+
+    /** Publishes the records again whose rows or dead letters were erased or have expired. */
+    public Backfill restoringErased(boolean restores) {
+        restoresErased = restores;
         return this;
     }
 
@@ -99,23 +104,31 @@ public final class Backfill {
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 TablePosition position = corrector.begin();
                 corrector.requireSameTopic(log, position);
+                Map<Integer, Replacement.Counted> ranges = ranges(log, position, from, to);
                 if (KeyColumns.of(table).isPresent()) {
-                    Optional<Done> done = repairKeys(
-                            log, position, ranges(log, position, from, to), claim, attempt, isStopped, listener);
+                    Optional<Done> done = repairKeys(log, position, ranges, claim, attempt, isStopped, listener);
                     isCommitted = done.isPresent();
                     if (isCommitted || isStopped.getAsBoolean()) {
                         return done;
                     }
                     continue;
                 }
-                Replacement one = new Replacement(
-                        table, letters, settings, corrector, position, ranges(log, position, from, to), id, attempt);
+                Replacement one = new Replacement(table, letters, settings, corrector, position, ranges, id, attempt);
                 if (isScreened) {
                     one.screen();
                 }
                 Optional<Done> done;
                 try {
-                    if (!one.read(log, isStopped, listener)) {
+                    if (!one.read(
+                            log,
+                            removed(
+                                    position,
+                                    ranges.values().stream()
+                                            .mapToLong(Replacement.Counted::logStart)
+                                            .min()
+                                            .orElse(0)),
+                            isStopped,
+                            listener)) {
                         return Optional.empty();
                     }
                     done = one.commit(claim, acceptsDeadLetters);
@@ -142,6 +155,12 @@ public final class Backfill {
                         + " are being modified concurrently; pause the table and retry");
     }
 
+    private RemovedRecords removed(TablePosition position, long startOffset) {
+        return restoresErased
+                ? RemovedRecords.none(table, position)
+                : RemovedRecords.of(corrector, position, startOffset);
+    }
+
     private Optional<Done> repairKeys(
             TopicLog log,
             TablePosition position,
@@ -150,8 +169,8 @@ public final class Backfill {
             int attempt,
             BooleanSupplier isStopped,
             Consumer<Progress> listener) {
-        try (UpsertRepair repair =
-                new UpsertRepair(corrector, position, settings, log, isStopped, claim.id(), attempt)) {
+        try (UpsertRepair repair = new UpsertRepair(
+                corrector, position, removed(position, 0), settings, log, isStopped, claim.id(), attempt)) {
             return repair.backfill(ranges, claim, listener).map(result -> {
                 Map<Integer, OffsetRange> offsets = new TreeMap<>();
                 long skipped = 0;
@@ -176,8 +195,7 @@ public final class Backfill {
         Map<Integer, Long> starts = from.in(log, available);
         Map<Integer, Long> ends = to.in(log, available);
         Marks marks = Marks.of(table);
-        boolean isErased = ForeignChange.of(table).isPresent()
-                && SnapshotUtil.oldestAncestor(table).sequenceNumber() > 1;
+
         Map<Integer, Replacement.Counted> ranges = new TreeMap<>();
         Map<Integer, PartitionProgress> published =
                 position.head().orElseThrow().partitions();
@@ -191,12 +209,7 @@ public final class Backfill {
             PartitionProgress last = marks.after(partition, end).orElseThrow();
             long logStart =
                     available.getOrDefault(partition, new OffsetRange(0, 0)).start();
-            if (isErased && first.next() == progress.start() && start > Math.max(first.next(), logStart)) {
-                throw new FreshetException(
-                        ErrorKind.INVALID,
-                        "No snapshot precedes --from, so the range would begin at the start of partition " + partition
-                                + ", and restore rows that another engine has deleted. To confirm this, omit --from");
-            }
+
             ranges.put(partition, new Replacement.Counted(first, last, Math.max(first.next(), logStart)));
         });
         if (ranges.isEmpty()) {

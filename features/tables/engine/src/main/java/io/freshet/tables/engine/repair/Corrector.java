@@ -7,22 +7,24 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.Rewrites;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.commit.UpsertEffects;
 import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.topic.TopicLog;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.ValidationException;
@@ -54,19 +56,43 @@ final class Corrector {
         commitPriority = new CommitPriority(table);
     }
 
-    /** Where the table is, with all dead letters in their table. INVALID if nothing is published yet. */
+    /** Where the table is, with all dead letters in their table and all {@link Erasures} recorded. INVALID if nothing is published yet. */
     TablePosition begin() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = readAndSettle();
             // That can refresh the table, and callers plan from both the table and the position.
             String commitId = position.head().orElseThrow().commitId();
-            if (CommitStream.recorded(table)
+            boolean isCurrent = CommitStream.recorded(table)
                     .map(head -> head.commitId().equals(commitId))
-                    .orElse(true)) {
+                    .orElse(true);
+            if (isCurrent && !recordErasures(position)) {
                 return position;
             }
         }
         throw busy();
+    }
+
+    /** Tries to commit what other engines have erased; false if there is nothing new. */
+    private boolean recordErasures(TablePosition position) {
+        ErasureScan scan = new ErasureScan(table, letters, position.head().orElseThrow());
+        if (!scan.isNew()) {
+            return false;
+        }
+        String commitId = randomness.nextUuid().toString();
+        Optional<String> withdrawn = Optional.empty();
+        if (scan.hasLetters()) {
+            // A rollback of the counts needs a snapshot of the dead letters that has them.
+            letters.table().ifPresent(found -> new CommitStream(found).resume());
+            withdrawn = Optional.of(letters.withdraw(commitId, Set.of()));
+        }
+        Correction correction = new Correction(scan.corrections(), null, Optional.empty());
+        TableChange change = TableChange.correcting(Optional.empty(), List.of(), List.of(), correction)
+                .with(new UpsertEffects(
+                        false,
+                        scan.hasLetters() ? Erasures.BARRIER : Map.of(),
+                        scan.erasures(commitId).property()));
+        commit(commitId, position, change, Optional.empty(), withdrawn);
+        return true;
     }
 
     private TablePosition readAndSettle() {
@@ -106,10 +132,9 @@ final class Corrector {
     }
 
     /**
-     * Commits {@code change}, which was made for {@code planned}.
+     * Commits {@code change}, which was made for {@code planned}. Its correction applies to what is counted at the moment of the commit.
      *
      * @param letterFile of new dead letters, and {@code withdrawn}, with those that are none any more
-     * @param progress what is counted afterwards, from what is counted at the moment of the commit
      * @return the position after it; empty if others have changed the same files or columns, or corrected something: plan again
      */
     Optional<TablePosition> commit(
@@ -117,10 +142,9 @@ final class Corrector {
             TablePosition planned,
             TableChange change,
             Optional<String> letterFile,
-            Optional<String> withdrawn,
-            UnaryOperator<Map<Integer, PartitionProgress>> progress) {
+            Optional<String> withdrawn) {
         try {
-            return race(commitId, planned, change, letterFile, withdrawn, progress);
+            return race(commitId, planned, change, letterFile, withdrawn);
         } finally {
             commitPriority.end();
         }
@@ -131,8 +155,7 @@ final class Corrector {
             TablePosition planned,
             TableChange change,
             Optional<String> letterFile,
-            Optional<String> withdrawn,
-            UnaryOperator<Map<Integer, PartitionProgress>> progress) {
+            Optional<String> withdrawn) {
         TablePosition position = planned;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             StreamHead head = position.head().orElseThrow();
@@ -142,7 +165,7 @@ final class Corrector {
                     head.epoch(),
                     head.writer(),
                     commitId,
-                    progress.apply(new HashMap<>(head.partitions())),
+                    Correction.apply(change.correction().orElseThrow().ranges(), head.partitions()),
                     letterFile,
                     withdrawn);
             Optional<TablePosition> after;

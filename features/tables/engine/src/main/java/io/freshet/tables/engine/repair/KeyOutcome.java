@@ -27,15 +27,24 @@ final class KeyOutcome {
     private final @Nullable Origin row;
     private final int rowCount;
     private final Predicate<Origin> isTruncated;
+    private final Predicate<Origin> isRemoved;
     private final Function<KeyEvent, String> doubt;
     /** One for each partition that has the key, which happens after partitions were added. */
     private final List<Sequence> sequences = new ArrayList<>();
 
-    /** @param doubt why the topic may lack a later change of the event's key; empty if it has all */
-    KeyOutcome(KeySpill.@Nullable Row stored, Predicate<Origin> isTruncated, Function<KeyEvent, String> doubt) {
+    /**
+     * @param isRemoved whether the row of a record was erased or has expired
+     * @param doubt why the topic may lack a later change of the event's key; empty if it has all
+     */
+    KeyOutcome(
+            KeySpill.@Nullable Row stored,
+            Predicate<Origin> isTruncated,
+            Predicate<Origin> isRemoved,
+            Function<KeyEvent, String> doubt) {
         row = stored == null || isTruncated.test(stored.origin()) ? null : stored.origin();
         rowCount = stored == null ? 0 : stored.count();
         this.isTruncated = isTruncated;
+        this.isRemoved = isRemoved;
         this.doubt = doubt;
     }
 
@@ -124,6 +133,8 @@ final class KeyOutcome {
             } else if (event.kind().isDelete()) {
                 restart(false);
                 needed.add(event);
+            } else if (row == null && isRemoved.test(event.origin())) {
+                restart(false);
             } else if (!reason.isEmpty() && row == null) {
                 needed.clear();
                 fail(event, reason);

@@ -17,18 +17,26 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a topic that a table has published. It remembers which records were read. Used by one thread; does not own the log. */
 final class PublishedLog implements TopicLog {
     private final TopicLog log;
+    private final Predicate<ConsumerRecord<?, ?>> isOmitted;
     private final RecordSet read = new RecordSet();
     private RecordSet pending = new RecordSet();
     private Map<Integer, PartitionProgress> published;
     private Set<Integer> assigned = Set.of();
 
     PublishedLog(TopicLog log, Map<Integer, PartitionProgress> published) {
+        this(log, published, _ -> false);
+    }
+
+    /** @param isOmitted the records that it passes over; see {@link RemovedRecords#omits} */
+    PublishedLog(TopicLog log, Map<Integer, PartitionProgress> published, Predicate<ConsumerRecord<?, ?>> isOmitted) {
+        this.isOmitted = isOmitted;
         this.log = log;
         this.published = published;
     }
@@ -165,7 +173,7 @@ final class PublishedLog implements TopicLog {
             return List.of();
         }
         var records = log.poll(timeout).stream()
-                .filter(record -> record.offset() < end(record.partition()))
+                .filter(record -> record.offset() < end(record.partition()) && !isOmitted.test(record))
                 .toList();
         records.forEach(record -> pending.add(new RowPlace(record.partition(), record.offset())));
         return records;

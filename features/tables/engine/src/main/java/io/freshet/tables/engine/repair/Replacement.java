@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /** One attempt of a backfill: new rows in files of their own, and then the commit that puts them in the place of the old ones. */
 final class Replacement {
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final String REMOVED =
+            "The row or dead letter was erased or has expired. To restore it, add --restore-erased";
 
     private final Table table;
     private final DeadLetters letters;
@@ -50,6 +52,7 @@ final class Replacement {
     private final Map<Integer, OffsetSet> seen = new HashMap<>();
     private final Map<Integer, ProgressChange> kept = new HashMap<>();
     private long replacedRows;
+    private long omitted;
 
     /**
      * A range of one partition.
@@ -92,8 +95,9 @@ final class Replacement {
         round.screen();
     }
 
-    /** Reads the range; false if {@code isStopped} ended it. */
-    boolean read(TopicLog log, BooleanSupplier isStopped, Consumer<Backfill.Progress> listener) {
+    /** Reads the range, except for the {@code removed} records; false if {@code isStopped} ended it. */
+    boolean read(
+            TopicLog log, RemovedRecords removed, BooleanSupplier isStopped, Consumer<Backfill.Progress> listener) {
         Map<Integer, Long> starts = new HashMap<>();
         ranges.forEach((partition, range) -> starts.put(partition, range.logStart()));
         long all = ranges.values().stream()
@@ -105,7 +109,11 @@ final class Replacement {
             if (isStopped.getAsBoolean()) {
                 return false;
             }
-            round.add(log.poll(POLL).stream().filter(this::isNew).toList());
+            var records = log.poll(POLL).stream().filter(this::isNew).toList();
+            var wanted =
+                    records.stream().filter(record -> !removed.omits(record)).toList();
+            omitted += records.size() - wanted.size();
+            round.add(wanted);
             done = 0;
             for (Map.Entry<Integer, Counted> range : ranges.entrySet()) {
                 long position = Math.min(
@@ -153,13 +161,7 @@ final class Replacement {
                 added,
                 removal.removed(),
                 new Correction(corrections, now.snapshotId(), Optional.of(claim)));
-        return corrector
-                .commit(commitId, now, change, newLetters, withdrawn, progress -> {
-                    corrections.forEach((partition, range) ->
-                            progress.computeIfPresent(partition, (key, before) -> before.plus(range.change())));
-                    return progress;
-                })
-                .map(after -> report(corrections));
+        return corrector.commit(commitId, now, change, newLetters, withdrawn).map(after -> report(corrections));
     }
 
     /** The table may have changed since the rows were made, and then it would lose them all. */
@@ -235,6 +237,8 @@ final class Replacement {
                     added.getOrDefault(partition, ProgressChange.NONE).plus(stays);
             // Negative if the topic has restored records that were lost.
             long missing = Math.max(-before.lost(), before.countRecords() - after.countRecords());
+            // Erased and expired records are among the skipped ones.
+            long stillSkipped = Math.max(0, Math.min(missing, before.skipped() - after.skipped()));
             corrections.put(
                     partition,
                     new Correction.Range(
@@ -243,10 +247,10 @@ final class Replacement {
                             new ProgressChange(
                                     after.rows() - before.rows(),
                                     after.digest() - before.digest(),
-                                    missing,
+                                    missing - stillSkipped,
                                     after.deadLetters() - before.deadLetters(),
                                     after.deadLetterDigest() - before.deadLetterDigest(),
-                                    after.skipped() - before.skipped(),
+                                    after.skipped() + stillSkipped - before.skipped(),
                                     before.deadLetters() - stays.deadLetters())));
             replacedRows += before.rows() - stays.rows();
         });
@@ -263,6 +267,13 @@ final class Replacement {
             lost += Math.max(0, one.getValue().change().lost());
         }
         ProgressChange all = round.added().values().stream().reduce(ProgressChange.NONE, ProgressChange::plus);
-        return new Backfill.Done(replaced, all.rows(), replacedRows, all.deadLetters(), all.skipped(), lost, Map.of());
+        return new Backfill.Done(
+                replaced,
+                all.rows(),
+                replacedRows,
+                all.deadLetters(),
+                all.skipped(),
+                lost,
+                omitted == 0 ? Map.of() : Map.of(REMOVED, omitted));
     }
 }

@@ -106,8 +106,15 @@ public final class Replay {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             corrector.requireSameTopic(log, position);
-            try (UpsertRepair repair =
-                    new UpsertRepair(corrector, position, settings, log, () -> false, commitId, attempt)) {
+            try (UpsertRepair repair = new UpsertRepair(
+                    corrector,
+                    position,
+                    RemovedRecords.of(corrector, position, 0),
+                    settings,
+                    log,
+                    () -> false,
+                    commitId,
+                    attempt)) {
                 Optional<UpsertCounts.Result> result = repair.replay(filter);
                 if (result.isPresent()) {
                     long applied = result.get().appliedLetters();
@@ -134,7 +141,7 @@ public final class Replay {
         final Trial trial;
         final Map<RowPlace, DeadLetter> waiting = new HashMap<>();
         final Map<RowPlace, Boolean> taken = new HashMap<>();
-        final Map<Integer, Correction.Range> ranges = new HashMap<>();
+        final Recount counts = new Recount();
         final Map<String, Long> stay = new TreeMap<>();
 
         Attempt(TablePosition position, String filesId) {
@@ -155,7 +162,7 @@ public final class Replay {
 
         void skip(DeadLetter letter) {
             if (taken.put(letter.place(), true) == null) {
-                count(letter, new ProgressChange(0, 0, 0, -1, -letter.digest(), 1, 1));
+                counts.skipLetter(letter);
             }
         }
 
@@ -181,22 +188,12 @@ public final class Replay {
                 DeadLetter letter = letters.next();
                 if (converted.isFitting()) {
                     taken.put(letter.place(), true);
-                    count(letter, new ProgressChange(1, batch.add(converted), 0, -1, -letter.digest(), 0, 1));
+                    counts.add(
+                            letter.place(), new ProgressChange(1, batch.add(converted), 0, -1, -letter.digest(), 0, 1));
                 } else {
                     stay.merge(converted.reason(), 1L, Long::sum);
                 }
             }
-        }
-
-        private void count(DeadLetter letter, ProgressChange one) {
-            long offset = letter.record().offset();
-            ranges.merge(
-                    letter.record().partition(),
-                    new Correction.Range(offset, offset + 1, one),
-                    (all, next) -> new Correction.Range(
-                            Math.min(all.from(), next.from()),
-                            Math.max(all.to(), next.to()),
-                            all.change().plus(next.change())));
         }
 
         /** Whether it is done. */
@@ -206,14 +203,13 @@ public final class Replay {
                 return true;
             }
             TableChange change = TableChange.correcting(
-                    batch.columns(), batch.finishRows(), List.of(), new Correction(ranges, null, Optional.empty()));
+                    batch.columns(),
+                    batch.finishRows(),
+                    List.of(),
+                    new Correction(counts.ranges(), null, Optional.empty()));
             String withdrawn = letters.withdraw(commitId, taken.keySet());
             return corrector
-                    .commit(commitId, position, change, Optional.empty(), Optional.of(withdrawn), progress -> {
-                        ranges.forEach((partition, range) ->
-                                progress.computeIfPresent(partition, (key, before) -> before.plus(range.change())));
-                        return progress;
-                    })
+                    .commit(commitId, position, change, Optional.empty(), Optional.of(withdrawn))
                     .isPresent();
         }
     }

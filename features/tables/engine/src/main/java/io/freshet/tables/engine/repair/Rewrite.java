@@ -13,6 +13,7 @@ import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
@@ -39,11 +40,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.UpdateProperties;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * Re-creates all rows of a table with the current type mapping and settings, and replaces the columns whose types are wrong. It builds a
@@ -133,7 +136,7 @@ public final class Rewrite {
             return Optional.of(new Plan(WrongColumns.of(table, settings.rows()), 0, 0, 0));
         }
         ColumnIdCheck.of(table).requireReadable();
-        PublishedLog published = published(log, head.get());
+        PublishedLog published = published(log, head.get(), _ -> false);
         ColumnSurvey survey = ColumnSurvey.of(table, settings.rows());
         long[] records = new long[1];
         boolean isRead = published.readAll(
@@ -167,7 +170,7 @@ public final class Rewrite {
             return Optional.of(new Done(columns, List.of(), 0, 0, 0, 0));
         }
         StreamHead head = corrector.begin().head().orElseThrow();
-        if (!skipsRecords()) {
+        if (!estimatesSkips()) {
             requireAcceptedSkips(sum(head, PartitionProgress::skipped), accepted);
         }
         Backfill.abort(table, letterTable);
@@ -193,8 +196,9 @@ public final class Rewrite {
     }
 
     /** Such a table has skipped offsets without a seek, so only the draft shows whether any become rows. */
-    private boolean skipsRecords() {
+    private boolean estimatesSkips() {
         return badRecords == BadRecords.skip
+                || !Erasures.of(table).coversNothing()
                 || (settings.rows().envelope() == Envelope.debezium
                         && settings.rows().mode() == TableMode.append);
     }
@@ -215,13 +219,16 @@ public final class Rewrite {
         StreamHead first = corrector.begin().head().orElseThrow();
         listener.accept("Reading the topic to find the column types");
         ColumnSurvey survey = ColumnSurvey.of(table, settings.rows());
-        if (!published(log, first).readAll(survey::add, isStopped) || !addPending(survey, log, first, isStopped)) {
+        if (!published(log, first, _ -> false).readAll(survey::add, isStopped)
+                || !addPending(survey, log, first, isStopped)) {
             return Optional.empty();
         }
         TablePosition planned = corrector.begin();
         StreamHead head = planned.head().orElseThrow();
         List<ColumnChange> changes = changes(survey, head);
-        RewriteDraft draft = new RewriteDraft(table, planned, published(log, head), settings, claim.id());
+        RemovedRecords removed = RemovedRecords.of(corrector, planned, 0);
+        RewriteDraft draft =
+                new RewriteDraft(table, planned, published(log, head, removed::omits), removed, settings, claim.id());
         listener.accept("Writing the new rows");
         if (!draft.build(survey, changes, isStopped, rows -> listener.accept("Converted " + rows + " records"))) {
             return Optional.empty();
@@ -251,7 +258,7 @@ public final class Rewrite {
                     draft, letters, badRecords == BadRecords.skip, claim.id() + "-" + randomness.nextUuid());
             StreamHead to = counts.head(now.head().orElseThrow(), claim.id());
             requireAccepted(accepted, rows, counts);
-            if (skipsRecords()) {
+            if (estimatesSkips()) {
                 requireAcceptedSkips(counts.publishedSkips(to), accepted);
             }
             if (draft.commit(claim).commit(table, now, to)) {
@@ -301,8 +308,7 @@ public final class Rewrite {
                     ErrorKind.INVALID,
                     counts.outdatedRows()
                             + " rows that were already replaced or deleted would return, so nothing was changed."
-                            + " This happens if records with the same key are in several partitions, or another engine has"
-                            + " deleted rows. Retry after the topic has"
+                            + " This happens if records with the same key are in several partitions. Retry after the topic has"
                             + " deleted the outdated records, or confirm with --accept-loss");
         }
         if (rows.discarded() > 0 && !accepted.loss()) {
@@ -314,7 +320,7 @@ public final class Rewrite {
         }
     }
 
-    private PublishedLog published(TopicLog log, StreamHead head) {
+    private PublishedLog published(TopicLog log, StreamHead head, Predicate<ConsumerRecord<?, ?>> isOmitted) {
         if (!log.identity().id().equals(head.topicId())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
@@ -322,7 +328,7 @@ public final class Rewrite {
                             + ", not to " + log.identity().name() + " with ID "
                             + log.identity().id());
         }
-        return new PublishedLog(TimeOrderedLog.of(table, log), head.partitions());
+        return new PublishedLog(TimeOrderedLog.of(table, log), head.partitions(), isOmitted);
     }
 
     private List<ColumnChange> changes(ColumnSurvey survey, StreamHead head) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.repair;
 
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.Tables;
@@ -30,6 +28,7 @@ import io.freshet.tables.engine.retype.Retyping;
 import io.freshet.tables.engine.rows.FileRows;
 import io.freshet.tables.engine.rows.FileShape;
 import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowFiles;
 import io.freshet.tables.engine.rows.RowKeys;
 import io.freshet.tables.engine.rows.RowLayout;
@@ -37,8 +36,6 @@ import io.freshet.tables.engine.rows.RowPlace;
 import io.freshet.tables.engine.rows.Truncation;
 import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import io.freshet.tables.engine.topic.TopicLog;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,11 +55,9 @@ import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.TableScan;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -78,6 +73,7 @@ final class RewriteDraft {
     private final Schema oldSchema;
     private final Table real;
     private final PublishedLog log;
+    private final RemovedRecords removed;
     private final PublishSettings settings;
     private final DraftTable draft;
     private final DraftTable letters;
@@ -108,10 +104,17 @@ final class RewriteDraft {
     }
 
     /** @param id is in the names of all files */
-    RewriteDraft(Table real, TablePosition planned, PublishedLog log, PublishSettings settings, String id) {
+    RewriteDraft(
+            Table real,
+            TablePosition planned,
+            PublishedLog log,
+            RemovedRecords removed,
+            PublishSettings settings,
+            String id) {
         this.real = DraftTable.copy(real).table(); // a refresh can remove the planned snapshot
         this.planned = planned;
         this.log = log;
+        this.removed = removed;
         this.settings = settings;
         plannedMetadata = TopicBinding.metadata(real);
         oldSchema = real.schema();
@@ -173,7 +176,8 @@ final class RewriteDraft {
     }
 
     private List<DataFile> copyOldRows(Predicate<RowPlace> isCopied, ObjLongConsumer<Record> listener) {
-        List<FileScanTask> tasks = tasks(real.newScan().useSnapshot(Objects.requireNonNull(planned.snapshotId())));
+        List<FileScanTask> tasks =
+                StoredPlaces.files(real.newScan().useSnapshot(Objects.requireNonNull(planned.snapshotId())));
         retyping()
                 .addColumns(reader -> FileRows.read(real, tasks, oldSchema, old -> {
                     if (isCopied.test(RowPlace.of(old))) {
@@ -266,7 +270,8 @@ final class RewriteDraft {
     Rows rows() {
         Rows known = rows;
         if (known == null) {
-            List<FileScanTask> tasks = tasks(draft.table().newScan().includeColumnStats());
+            List<FileScanTask> tasks =
+                    StoredPlaces.files(draft.table().newScan().includeColumnStats());
             known = isUpsert ? withoutReplacedRows(tasks) : appended(tasks);
             rows = known;
         }
@@ -304,6 +309,9 @@ final class RewriteDraft {
             }
         });
         FileRows.read(table, byOrigin.getOrDefault(false, List.of()), shape.schema(), row -> {
+            if (removed.wasRow(Origin.of(row))) {
+                return;
+            }
             RowPlace place = RowPlace.of(row);
             PartitionProgress progress = copied.get(place.partition());
             if (progress != null && place.offset() < progress.next() && !wasRow(place)) {
@@ -324,17 +332,6 @@ final class RewriteDraft {
             }
             return retyping().hasOldValues(value);
         });
-    }
-
-    private List<FileScanTask> tasks(TableScan scan) {
-        try (CloseableIterable<FileScanTask> planning = scan.planFiles()) {
-            List<FileScanTask> tasks = new ArrayList<>();
-            planning.forEach(tasks::add);
-            return tasks;
-        } catch (IOException | UncheckedIOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot read the files of " + real.name() + ": " + e.getMessage(), e);
-        }
     }
 
     /** The draft's own counts, without kept rows. */
@@ -371,7 +368,11 @@ final class RewriteDraft {
     }
 
     void readLetters(Consumer<DeadLetter> reader) {
-        DeadLetterFilter.ALL.read(letters.table(), reached.topic(), reader);
+        DeadLetterFilter.ALL.read(letters.table(), reached.topic(), letter -> {
+            if (!isUpsert || !removed.mayBeOfRow(letter.record())) {
+                reader.accept(letter);
+            }
+        });
     }
 
     List<String> oldColumns() {

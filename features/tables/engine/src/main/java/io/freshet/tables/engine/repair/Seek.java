@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.Marks;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.ProgressChange;
@@ -14,6 +15,7 @@ import io.freshet.tables.engine.commit.RewriteCommit;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.commit.UpsertEffects;
 import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
@@ -22,6 +24,7 @@ import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowPlace;
 import io.freshet.tables.engine.rows.RowRemoval;
 import io.freshet.tables.engine.rows.Truncation;
+import io.freshet.tables.engine.settings.RowSettings;
 import io.freshet.tables.engine.topic.TopicLog;
 import io.freshet.tables.engine.topic.TopicLog.OffsetRange;
 import java.util.HashMap;
@@ -35,16 +38,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.UpdateProperties;
 
 /**
  * Sets the position from which publishing continues. Seeking forward omits the records in between and counts them as skipped. Seeking
- * backward removes the rows and dead letters from that position on, and they are republished. Not thread-safe.
+ * backward removes the rows and dead letters from that position on, and they are republished, except for erased and expired ones.
+ * Not thread-safe.
  */
 public final class Seek {
     private static final int ATTEMPTS = 5;
 
     private final Table table;
     private final DeadLetters letters;
+    private final RowSettings settings;
     private final Randomness randomness;
     private final Corrector corrector;
 
@@ -58,7 +64,8 @@ public final class Seek {
      */
     public record Step(long from, long to, long skipped, long again) {}
 
-    public Seek(Table table, DeadLetterTable letters, Randomness randomness) {
+    public Seek(Table table, DeadLetterTable letters, RowSettings settings, Randomness randomness) {
+        this.settings = settings;
         this.table = table;
         this.letters = new DeadLetters(letters);
         this.randomness = randomness;
@@ -148,7 +155,7 @@ public final class Seek {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             Map<Integer, Step> steps = plan(log, point, position);
-            if (steps.isEmpty() || commit(position, steps, commitId, attempt)) {
+            if (steps.isEmpty() || commit(log, position, steps, commitId, attempt)) {
                 return steps;
             }
         }
@@ -182,6 +189,7 @@ public final class Seek {
         if (isDryRun) {
             return steps;
         }
+        setProperties(withholding(log, position, steps));
         Claim claim = Claim.take(table, randomness.nextUuid().toString());
         try {
             TablePosition claimed = corrector.begin(); // the claim has added a snapshot
@@ -213,7 +221,26 @@ public final class Seek {
         }
     }
 
-    private boolean commit(TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {
+    /** The change of the properties that keeps publishers from restoring removed rows. */
+    private Map<String, String> withholding(TopicLog log, TablePosition position, Map<Integer, Step> steps) {
+        Map<Integer, Long> starts = new HashMap<>();
+        steps.forEach((partition, step) -> {
+            if (step.to() < step.from()) {
+                starts.put(partition, step.to());
+            }
+        });
+        return starts.isEmpty() ? Map.of() : WithheldRecords.properties(corrector, position, settings, log, starts);
+    }
+
+    private void setProperties(Map<String, String> properties) {
+        properties.forEach((name, value) -> {
+            UpdateProperties update = table.updateProperties();
+            (value.isEmpty() ? update.remove(name) : update.set(name, value)).commit();
+        });
+    }
+
+    private boolean commit(
+            TopicLog log, TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {
         Map<Integer, PartitionProgress> before = position.head().orElseThrow().partitions();
         Marks marks = Marks.of(table);
         Map<Integer, Correction.Range> corrected = new HashMap<>();
@@ -230,6 +257,7 @@ public final class Seek {
                 corrected.put(partition, new Correction.Range(step.to(), Long.MAX_VALUE, ProgressChange.NONE));
             }
         });
+        Map<String, String> properties = withholding(log, position, steps);
         String filesId = commitId + "-" + attempt;
         RowRemoval removal = new RowRemoval(table, filesId);
         Optional<String> withdrawn = Optional.empty();
@@ -245,10 +273,11 @@ public final class Seek {
             withdrawn = withdraw(place -> isAfter(corrected, place), filesId);
         }
         TableChange change = TableChange.correcting(
-                Optional.empty(),
-                removal.kept(),
-                removal.removed(),
-                new Correction(corrected, position.snapshotId(), Optional.empty(), removesAll));
+                        Optional.empty(),
+                        removal.kept(),
+                        removal.removed(),
+                        new Correction(corrected, position.snapshotId(), Optional.empty(), removesAll))
+                .with(new UpsertEffects(false, properties.isEmpty() ? Map.of() : Erasures.BARRIER, properties));
         return corrector.commitAt(commitId, position, change, withdrawn, after);
     }
 

@@ -45,6 +45,6 @@ public final class TableRepair {
 
     /** Lets the table go on from elsewhere. */
     public Seek seek() {
-        return new Seek(table, letters, randomness);
+        return new Seek(table, letters, settings.rows(), randomness);
     }
 }

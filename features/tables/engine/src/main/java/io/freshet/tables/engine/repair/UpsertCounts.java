@@ -210,7 +210,7 @@ final class UpsertCounts {
             corrections.merge(
                     place.partition(),
                     new Correction.Range(place.offset(), place.offset() + 1, one),
-                    UpsertCounts::join);
+                    Correction.Range::plus);
         }
         ranges.forEach((partition, range) -> corrections.merge(
                 partition,
@@ -218,7 +218,7 @@ final class UpsertCounts {
                         range.from().next(),
                         range.to().next(),
                         promotions(partition, range, count(partition).applied - omitted.getOrDefault(partition, 0L))),
-                UpsertCounts::join));
+                Correction.Range::plus));
         return new Result(
                 corrections,
                 withdrawn,
@@ -253,13 +253,6 @@ final class UpsertCounts {
         }
         more = Math.min(more, counted.skipped() + deleted);
         return new ProgressChange(more + restored, 0, -restored, -deleted, -deletedDigest, deleted - more, deleted);
-    }
-
-    private static Correction.Range join(Correction.Range one, Correction.Range other) {
-        return new Correction.Range(
-                Math.min(one.from(), other.from()),
-                Math.max(one.to(), other.to()),
-                one.change().plus(other.change()));
     }
 
     private static long sum(Collection<RepairedKeys> files, ToLongFunction<RepairedKeys> count) {

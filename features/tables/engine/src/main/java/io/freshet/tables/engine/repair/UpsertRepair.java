@@ -54,6 +54,7 @@ final class UpsertRepair implements AutoCloseable {
     private final RowSettings settings;
     private final Corrector corrector;
     private final TopicLog log;
+    private final RemovedRecords removed;
     private final BooleanSupplier isStopped;
     private final String commitId;
     private final String filesId;
@@ -73,6 +74,7 @@ final class UpsertRepair implements AutoCloseable {
     UpsertRepair(
             Corrector corrector,
             TablePosition position,
+            RemovedRecords removed,
             RowSettings settings,
             TopicLog log,
             BooleanSupplier isStopped,
@@ -82,6 +84,7 @@ final class UpsertRepair implements AutoCloseable {
         this.position = position;
         this.settings = settings;
         this.log = log;
+        this.removed = removed;
         this.isStopped = isStopped;
         this.commitId = commitId;
         table = corrector.table();
@@ -158,7 +161,7 @@ final class UpsertRepair implements AutoCloseable {
                         progress(range.getKey()).next() - range.getValue().to().next())
                 .sum();
         long total = all;
-        PublishedLog range = new PublishedLog(log, ends);
+        PublishedLog range = new PublishedLog(log, ends, removed::omits);
         boolean isRead = range.readFrom(starts, history::deletedBefore, isStopped, records -> {
             records.forEach(record -> retain(KeyHistory.place(record)));
             select(records);
@@ -199,7 +202,7 @@ final class UpsertRepair implements AutoCloseable {
     }
 
     private boolean read(Map<Integer, Long> starts, BiConsumer<byte[], KeyEvent> listener, Consumer<Long> remaining) {
-        PublishedLog published = new PublishedLog(log, head().partitions());
+        PublishedLog published = new PublishedLog(log, head().partitions(), removed::omits);
         boolean isRead = published.readFrom(starts, history::deletedBefore, isStopped, records -> {
             records.forEach(record -> retain(KeyHistory.place(record)));
             recordsRead += records.size();
@@ -237,10 +240,7 @@ final class UpsertRepair implements AutoCloseable {
                 if (result.corrections().isEmpty()) {
                     return Optional.of(result);
                 }
-                Map<Integer, PartitionProgress> after = new HashMap<>(head().partitions());
-                result.corrections()
-                        .forEach((partition, range) ->
-                                after.put(partition, progress(partition).plus(range.change())));
+                Map<Integer, PartitionProgress> after = Correction.apply(result.corrections(), head().partitions());
                 Optional<String> withdrawn = result.corrections().values().stream()
                                 .anyMatch(range -> range.change().withdrawn() > 0)
                         ? Optional.of(letters.withdraw(filesId + "-" + attempt, result.withdrawn()))
@@ -321,7 +321,7 @@ final class UpsertRepair implements AutoCloseable {
             transaction.commitTransaction();
         });
         return ranges.write(
-                row -> new KeyOutcome(row, history::isTruncated, this::doubt),
+                row -> new KeyOutcome(row, history::isTruncated, removed::wasRow, this::doubt),
                 () -> new RepairedKeys(
                         draft, history.decoders(), settings.envelope() == Envelope.debezium, counts::isLetter),
                 isStopped);

@@ -40,9 +40,9 @@ public final class RowLayout {
     /** Where the record comes from. One column, so that no name of Kafka's meets one of the user's. */
     public static final String KAFKA = ColumnNames.KAFKA;
 
-    static final String PARTITION = "partition";
-    static final String OFFSET = "offset";
-    static final String TIMESTAMP = "timestamp";
+    public static final String PARTITION = "partition";
+    public static final String OFFSET = "offset";
+    public static final String TIMESTAMP = "timestamp";
     static final String HEADERS = "headers";
     static final String KEY = "key";
     static final String VALUE = "value";

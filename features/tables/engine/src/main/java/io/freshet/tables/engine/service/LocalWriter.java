@@ -18,6 +18,7 @@ import io.freshet.tables.engine.cpu.RoundPacing;
 import io.freshet.tables.engine.index.IndexSummary;
 import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
+import io.freshet.tables.engine.repair.RowExpiry;
 import io.freshet.tables.engine.rows.WriterMemory;
 import io.freshet.tables.engine.split.WriteResult;
 import io.freshet.tables.engine.split.WriteTask;
@@ -119,6 +120,11 @@ final class LocalWriter implements TableWriter {
     public void maintain(TopicTable topic) {
         indexes.cleanUp();
         WriterMemory.divideAmong(host.writerSlots());
+        PublishSettings settings = TopicSettings.of(topic);
+        warehouse
+                .forTopic(topic)
+                .find(settings.table())
+                .ifPresent(table -> RowExpiry.configure(table, settings.rows()));
         governor.runMaintenance(() -> Tables.maintain(
                 warehouse.forTopic(topic), TopicSettings.of(topic).table(), maintenance));
     }

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.verify;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.rows.Origin;
+import io.freshet.tables.engine.rows.RowKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Groups any number of entries by key in bounded memory. Entries are hashed into buckets, which spill to one temporary file, and a bucket
  * with too many keys is split again. Used by one thread.
  */
-final class KeyGroups implements AutoCloseable {
+public final class KeyGroups implements AutoCloseable {
     static final int MAX_KEY_CHARS = 200;
+    private static final int SHOWN_KEY_CHARS = 100;
 
     private static final int BUCKET_BITS = 8;
     private static final int CHUNK_BYTES = 32 << 10;
@@ -38,7 +41,17 @@ final class KeyGroups implements AutoCloseable {
     private @Nullable FileChannel file;
 
     /** @param key at most {@link #MAX_KEY_CHARS} long */
-    record Entry(String key, int kind, Origin origin) {}
+    public record Entry(String key, int kind, Origin origin) {
+        /** A long key is replaced by its start and a hash. */
+        public static Entry of(List<Object> key, int kind, Origin origin) {
+            String text = RowKeys.text(key);
+            if (text.length() > MAX_KEY_CHARS) {
+                text = text.substring(0, SHOWN_KEY_CHARS) + "... #"
+                        + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+            }
+            return new Entry(text, kind, origin);
+        }
+    }
 
     private record Chunk(long position, int bytes) {}
 
@@ -48,7 +61,7 @@ final class KeyGroups implements AutoCloseable {
     }
 
     /** @param maxKeys how many groups may be in memory at a time */
-    KeyGroups(int maxKeys) {
+    public KeyGroups(int maxKeys) {
         this(maxKeys, 0);
     }
 
@@ -57,7 +70,7 @@ final class KeyGroups implements AutoCloseable {
         this.depth = depth;
     }
 
-    void add(Entry entry) {
+    public void add(Entry entry) {
         byte[] key = entry.key().getBytes(StandardCharsets.UTF_8);
         Bucket bucket = bucketOf(key);
         if (bucket.tail.remaining() < MAX_ENTRY_BYTES) {
@@ -109,7 +122,7 @@ final class KeyGroups implements AutoCloseable {
      *
      * @param add gets the entries of a key in the order in which they were added; it must change nothing but the group
      */
-    <G> void fold(Supplier<G> create, BiConsumer<G, Entry> add, BiConsumer<String, G> finish) {
+    public <G> void fold(Supplier<G> create, BiConsumer<G, Entry> add, BiConsumer<String, G> finish) {
         for (Bucket bucket : buckets) {
             if (bucket == null) {
                 continue;

@@ -5,12 +5,15 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.TableRange;
 import io.freshet.tables.engine.commit.CommitStream;
+import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.deadletters.DeadLetterTable;
 import io.freshet.tables.engine.deadletters.DeadLetters;
 import io.freshet.tables.engine.maintenance.ColumnIdCheck;
+import io.freshet.tables.engine.repair.ErasureScan;
+import io.freshet.tables.engine.repair.RemovedRecords;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.PartitionRows;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -67,12 +70,18 @@ public final class TableCheck {
         if (!ids.isReadable()) {
             return new TableReport(name, whole.topic(), snapshotId == null ? 0 : snapshotId, List.of(), findings);
         }
-        StreamHead head = range.equals(TableRange.WHOLE) ? whole : whole.only(range.counted(table, whole, topic));
+        ErasureScan erased = new ErasureScan(table, new DeadLetters(letters), whole);
+        StreamHead counted = whole.only(Correction.apply(erased.rowCorrections(), whole.partitions()));
+        StreamHead head = range.equals(TableRange.WHOLE)
+                ? counted
+                : whole.only(range.counted(table, counted, erased.rowCorrections(), topic));
         Map<Integer, PartitionRows> found = new HashMap<>(scan(table, head, place -> true));
         Map<Integer, PartitionRows> lettersFound = letters(whole, head, found);
         boolean isUpsert = KeyColumns.of(table).isPresent();
+        RemovedRecords removed = new RemovedRecords(
+                table, head, erased.erasures(""), place -> has(found, place) || has(lettersFound, place));
         Map<Integer, Long> compared = isUpsert
-                ? new UpsertCheck(table, head, findings).run(lettersFound, topic, settings)
+                ? new UpsertCheck(table, head, removed, findings).run(lettersFound, topic, settings)
                 : topic.map(log -> new TopicComparison(head, found, lettersFound, findings).run(log))
                         .orElse(Map.of());
         List<PartitionReport> partitions = new ArrayList<>();
@@ -97,6 +106,11 @@ public final class TableCheck {
         found.forEach((partition, rows) ->
                 findings.add("Partition " + partition + ": " + rows.count() + " rows are not recorded in any commit"));
         return new TableReport(name, head.topic(), snapshotId == null ? 0 : snapshotId, partitions, findings);
+    }
+
+    private static boolean has(Map<Integer, PartitionRows> rows, RowPlace place) {
+        PartitionRows partition = rows.get(place.partition());
+        return partition != null && partition.offsets().contains(place.offset());
     }
 
     /** Rows within the range. Of a whole table all, so that those are found that no commit has counted. */

@@ -38,8 +38,8 @@ public record TableReport(
         }
         List<String> explained = new ArrayList<>(findings);
         explained.add("Another engine has deleted, changed or added rows (latest: " + foreignChange.get()
-                + "). If that accounts for the differences, do not repair the table: a backfill or rewrite"
-                + " restores the deleted rows whose records are still in the topic");
+                + "). Deleted rows are not a problem. If its other changes account for the differences, do not repair the table: a backfill"
+                + " or rewrite undoes them");
         return new TableReport(table, topic, snapshotId, partitions, explained, index);
     }
 
@@ -62,7 +62,7 @@ public record TableReport(
      * @param duplicates rows with an offset that another row has
      * @param compared records of the topic that were looked up in the table; 0 without a comparison
      * @param deadLetters records that did not fit and went to the dead letters
-     * @param skipped records that did not fit and were left out
+     * @param skipped records that were left out: those that did not fit, and those whose rows or dead letters were erased or have expired
      * @param replaced records whose rows later ones have replaced or deleted, and those that deleted some
      * @param digest of all that the rows hold, in hexadecimal; rewriting files does not change it
      */

@@ -13,6 +13,7 @@ import io.freshet.tables.engine.formats.Decoders;
 import io.freshet.tables.engine.formats.IdentityChange;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.formats.SourceTables;
+import io.freshet.tables.engine.repair.RemovedRecords;
 import io.freshet.tables.engine.rows.LiveRows;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.PartitionRows;
@@ -34,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,12 +53,13 @@ final class UpsertCheck {
     private static final ByteBuffer PLACEHOLDER_BYTES = ByteBuffer.wrap(PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
     private static final int MAX_KEYS_IN_MEMORY = 200_000;
     private static final int MAX_KEY_FIELD_SETS = 5;
-    private static final int SHOWN_KEY_CHARS = 100;
+
     private static final List<Kind> KINDS = List.of(Kind.values());
 
     private final Table table;
     private final StreamHead head;
     private final RowKeys keys;
+    private final RemovedRecords removed;
     private final List<String> findings;
     private final Map<Integer, Long> compared = new TreeMap<>();
 
@@ -124,7 +125,8 @@ final class UpsertCheck {
         }
     }
 
-    UpsertCheck(Table table, StreamHead head, List<String> findings) {
+    UpsertCheck(Table table, StreamHead head, RemovedRecords removed, List<String> findings) {
+        this.removed = removed;
         this.table = table;
         this.head = head;
         this.findings = findings;
@@ -192,14 +194,8 @@ final class UpsertCheck {
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /** A long key is replaced by its start and a hash. */
     private static Entry entry(List<Object> key, Kind kind, Origin origin) {
-        String text = RowKeys.text(key);
-        if (text.length() > KeyGroups.MAX_KEY_CHARS) {
-            text = text.substring(0, SHOWN_KEY_CHARS) + "... #"
-                    + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
-        }
-        return new Entry(text, KINDS.indexOf(kind), origin);
+        return Entry.of(key, KINDS.indexOf(kind), origin);
     }
 
     private static boolean hasPlaceholder(@Nullable Object value) {
@@ -248,7 +244,9 @@ final class UpsertCheck {
                     }
                     // An earlier release made a dead letter of a TRUNCATE, and kept the rows.
                     if (change instanceof RowChange.Truncate
-                            || (change != null && !unfit.offsets().contains(record.offset()))) {
+                            || (change != null
+                                    && !unfit.offsets().contains(record.offset())
+                                    && !removed.omits(record))) {
                         note(groups, change, progress(record.partition()).skipped() > 0);
                     }
                 }
@@ -303,7 +301,7 @@ final class UpsertCheck {
                 foreign.add(name, found);
             }
         } else if (found == null) {
-            if (key.demand == Kind.WRITTEN && !isTruncated(wanted)) {
+            if (key.demand == Kind.WRITTEN && !isTruncated(wanted) && !removed.wasRow(wanted)) {
                 missing.add(name, wanted);
             }
         } else if ((key.demand == Kind.DELETED && !wanted.isSupersededBy(found))
