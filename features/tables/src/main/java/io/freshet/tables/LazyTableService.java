@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables;
 
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.common.ErrorKind;
@@ -182,6 +183,7 @@ final class LazyTableService implements AutoCloseable {
                 config.dataDirectory().resolve("table-cache").toAbsolutePath(),
                 writerSlots(config),
                 config.kafka().getInt(TableBrokerKeys.TABLE_WRITER_CPU_PERCENT),
+                Duration.ofMillis(config.kafka().getLong(FreshetKeys.STORAGE_ERASURE_DEADLINE_MS)),
                 new QuorumCatalogStore(context.metadata()),
                 CatalogKeys.of(config.kafka()).map(catalog -> catalog.forCluster(uniqueClusterId())),
                 lineage,

@@ -70,7 +70,12 @@ final class MaintainCommand implements Callable<Integer> {
         try (Warehouse warehouse = TableLocationOptions.open(location, authentication)) {
             TableName name = selection.name(warehouse, location, authentication);
             done = Tables.maintain(
-                    warehouse, name, new TableMaintenance.Limits((long) fileMb << 20, Duration.ofHours(orphanHours)));
+                    warehouse,
+                    name,
+                    new TableMaintenance.Limits(
+                            (long) fileMb << 20,
+                            Duration.ofHours(orphanHours),
+                            warehouse.erasureDeadline().orElse(TableMaintenance.Limits.DEFAULT_ERASURE_DEADLINE)));
         }
         done.forEach((table, what) -> print.text(
                 "%s: rewrote %d files into %d and %d manifests into %d; %d snapshots expired, %d orphan files deleted",
@@ -81,6 +86,11 @@ final class MaintainCommand implements Callable<Integer> {
                 what.manifestsAfter(),
                 what.snapshotsExpired(),
                 what.orphans()));
+        done.forEach((table, what) -> {
+            if (!what.erasureObstacle().isEmpty()) {
+                print.text("%s: %s", table, what.erasureObstacle());
+            }
+        });
         print.json(done);
         return 0;
     }

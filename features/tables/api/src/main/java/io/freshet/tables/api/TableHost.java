@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.schemas.api.RegistryTransport;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
  * @param scratch a local directory for caches, which may not exist yet. No other process uses it, and deleting it is always safe
  * @param writerSlots the maximum number of threads that convert records to rows at the same time
  * @param writerCpuPercent the share of a busy machine's CPU for writers whose tables are behind
+ * @param erasureDeadline the time within which deleted rows leave all files
  * @param catalog tracks the latest metadata of each table
  * @param external the external catalog of the tables, if any; {@code catalog} then stores only why tables are paused or stalled
  * @param lineage empty if this process sends no lineage events
@@ -37,6 +39,7 @@ public record TableHost(
         Path scratch,
         int writerSlots,
         int writerCpuPercent,
+        Duration erasureDeadline,
         CatalogStore catalog,
         Optional<ExternalCatalog> external,
         Optional<LineageSettings> lineage,

@@ -4,6 +4,7 @@ package io.freshet.tables.engine;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.Checkpoints;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Erasures;
 import io.freshet.tables.engine.commit.Rewrites;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.iceberg.ManageSnapshots;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.ValidationException;
@@ -37,7 +39,7 @@ public final class TableHistory {
     /** From the current one back. */
     public List<TableSnapshot> snapshots() {
         List<TableSnapshot> found = new ArrayList<>();
-        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+        for (Snapshot snapshot : Checkpoints.ancestors(table)) {
             StreamHead.of(snapshot).ifPresent(head -> found.add(describe(snapshot, head)));
         }
         return found;
@@ -56,7 +58,7 @@ public final class TableHistory {
 
     /** INVALID if a rollback to the snapshot would restore rows or dead letters that were removed on purpose. */
     void requireNoErasureSince(long snapshotId, DeadLetters letters) {
-        if (SnapshotUtil.currentAncestorIds(table).contains(snapshotId)
+        if (Checkpoints.ancestors(table).contains(table.snapshot(snapshotId))
                 && (Erasures.existSince(table, snapshotId)
                         || CommitStream.recorded(table)
                                 .filter(head -> ErasureScan.lacksLetters(table, letters, head))
@@ -120,7 +122,10 @@ public final class TableHistory {
 
     private void rollBackRows(long snapshotId) {
         try {
-            table.manageSnapshots().rollbackTo(snapshotId).commit();
+            ManageSnapshots change = table.manageSnapshots();
+            // Iceberg does not know that a checkpoint is an ancestor.
+            boolean isInChain = SnapshotUtil.currentAncestorIds(table).contains(snapshotId);
+            (isInChain ? change.rollbackTo(snapshotId) : change.setCurrentSnapshot(snapshotId)).commit();
         } catch (ValidationException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,

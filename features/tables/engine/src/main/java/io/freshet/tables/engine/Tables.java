@@ -304,9 +304,18 @@ public final class Tables {
                         head.deadLetters().ifPresent(kept::add);
                         head.withdrawn().ifPresent(kept::add);
                     });
-            done.put(found.name(), maintenance.run(found, kept));
+            done.put(found.name(), maintenance.runOnDeadLetters(found, kept));
         });
         return done;
+    }
+
+    /** Whether the table or its dead letters need maintenance now to meet the erasure deadline. */
+    public static boolean isErasureDue(Warehouse warehouse, TableName name, TableMaintenance maintenance) {
+        return warehouse.find(name).filter(maintenance::isErasureDue).isPresent()
+                || letters(warehouse, name)
+                        .find()
+                        .filter(maintenance::isErasureDue)
+                        .isPresent();
     }
 
     /** Changes how an upsert table removes replaced rows; see {@link DeleteConversion}. */

@@ -54,9 +54,16 @@ public final class QuorumCatalog extends BaseMetastoreCatalog implements Support
     private final String warehouse;
     private final Randomness randomness;
     private final TableLocations locations;
+    private final ParsedMetadata parsed;
 
     /** @param warehouse address below which tables get their places */
     public QuorumCatalog(CatalogStore store, FileIO files, String warehouse, Randomness randomness) {
+        this(store, files, warehouse, randomness, new ParsedMetadata(0));
+    }
+
+    public QuorumCatalog(
+            CatalogStore store, FileIO files, String warehouse, Randomness randomness, ParsedMetadata parsed) {
+        this.parsed = parsed;
         this.store = store;
         this.files = files;
         this.warehouse = warehouse;
@@ -97,7 +104,7 @@ public final class QuorumCatalog extends BaseMetastoreCatalog implements Support
 
     @Override
     protected TableOperations newTableOps(TableIdentifier table) {
-        return new QuorumTable(store, files, table, locations);
+        return new QuorumTable(store, files, table, locations, parsed);
     }
 
     /** A new place each time: a table that was dropped may have left files. */
@@ -139,7 +146,7 @@ public final class QuorumCatalog extends BaseMetastoreCatalog implements Support
 
     @Override
     public boolean dropTable(TableIdentifier table, boolean purge) {
-        QuorumTable operations = new QuorumTable(store, files, table, locations);
+        QuorumTable operations = new QuorumTable(store, files, table, locations, parsed);
         TableMetadata last = purge ? operations.current() : null;
         boolean isDropped = change(CatalogNames.of(table), present -> null);
         if (isDropped && last != null) {

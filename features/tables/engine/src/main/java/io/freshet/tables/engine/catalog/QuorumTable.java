@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.catalog;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.api.CatalogStore;
@@ -9,26 +10,34 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.iceberg.BaseMetastoreTableOperations;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadata.MetadataLogEntry;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.io.FileIO;
 import org.jspecify.annotations.Nullable;
 
 /** One table of {@link QuorumCatalog}: a commit writes new metadata, then moves the pointer from the ones that it knew. */
 final class QuorumTable extends BaseMetastoreTableOperations {
+    private static final int READ_RETRIES = 20;
+
     private final CatalogStore store;
     private final FileIO files;
     private final TableIdentifier table;
     private final String name;
     private final TableLocations locations;
+    private final ParsedMetadata parsed;
 
-    QuorumTable(CatalogStore store, FileIO files, TableIdentifier table, TableLocations locations) {
+    QuorumTable(
+            CatalogStore store, FileIO files, TableIdentifier table, TableLocations locations, ParsedMetadata parsed) {
+        this.parsed = parsed;
         this.locations = locations;
         this.store = store;
         this.files = files;
@@ -50,12 +59,20 @@ final class QuorumTable extends BaseMetastoreTableOperations {
     protected void doRefresh() {
         String pointer = store.entries(name).get(name);
         if (pointer != null) {
-            refreshFromMetadataLocation(pointer);
+            refreshFromMetadataLocation(
+                    pointer, QuorumTable::mayBeTransient, READ_RETRIES, location -> parsed.read(name, files, location));
         } else if (currentMetadataLocation() != null) {
             throw new NoSuchTableException("Table does not exist: %s", table);
         } else {
             disableRefresh();
         }
+    }
+
+    /** Retries take more than a minute, on a thread that other tables need, so a missing or damaged file gets none. */
+    private static boolean mayBeTransient(Exception error) {
+        return !(error instanceof NotFoundException
+                || error instanceof IllegalArgumentException
+                || error.getCause() instanceof JsonProcessingException);
     }
 
     @Override
@@ -75,7 +92,7 @@ final class QuorumTable extends BaseMetastoreTableOperations {
             }
             throw new CommitStateUnknownException(e);
         }
-        if (!isMoved && !isInHistory(next)) {
+        if (!isMoved && !isInHistory(next, base)) {
             discard(next, metadata);
             if (base == null) {
                 throw new AlreadyExistsException("Table already exists: %s", table);
@@ -122,15 +139,30 @@ final class QuorumTable extends BaseMetastoreTableOperations {
      * A change is retried if its response is lost. The retry is rejected if the change was applied and another one has followed it. This
      * must not be reported as a failure, because Iceberg deletes the files of a failed commit.
      */
-    private boolean isInHistory(String metadataLocation) {
+    private boolean isInHistory(String metadataLocation, @Nullable TableMetadata base) {
+        TableMetadata now;
         try {
             String pointer = store.entries(name).get(name);
-            return pointer != null
-                    && TableMetadataParser.read(files, pointer).previousFiles().stream()
-                            .anyMatch(entry -> entry.file().equals(metadataLocation));
+            if (pointer == null) {
+                return false;
+            }
+            now = TableMetadataParser.read(files, pointer);
         } catch (RuntimeException e) {
             throw new CommitStateUnknownException(e);
         }
+        List<String> log =
+                now.previousFiles().stream().map(MetadataLogEntry::file).toList();
+        if (log.contains(metadataLocation)) {
+            return true;
+        }
+        if (base != null
+                && !log.isEmpty()
+                && Objects.equals(base.uuid(), now.uuid())
+                && !log.contains(base.metadataFileLocation())) {
+            throw new CommitStateUnknownException(
+                    new CommitFailedException("Table %s has had more commits than its metadata log lists", table));
+        }
+        return false;
     }
 
     /** Stores the table's name in its metadata, so that a lost catalog can be rebuilt from the files. Registered files are not changed. */

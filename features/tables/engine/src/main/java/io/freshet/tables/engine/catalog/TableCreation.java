@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.columns.ColumnRules;
+import io.freshet.tables.engine.commit.Checkpoints;
 import io.freshet.tables.engine.commit.TableTraits;
 import io.freshet.tables.engine.index.DeleteMode;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ record TableCreation(CatalogDialect dialect, String location) {
 
     /** Each commit rewrites the whole history. A catalog that maintains its tables may fail to do so if these are set. */
     private static final Map<String, String> EXPIRATION = Map.of(
-            TableProperties.MAX_SNAPSHOT_AGE_MS, "432000000",
+            TableProperties.MAX_SNAPSHOT_AGE_MS, Checkpoints.DEFAULT_MAX_AGE_MS,
             TableProperties.MIN_SNAPSHOTS_TO_KEEP, "20",
             TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true");
 

@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,6 +51,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Warehouse implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Warehouse.class);
+
+    /** The catalog property with which a broker passes {@code storage.erasure.deadline.ms} to commands. */
+    public static final String ERASURE_DEADLINE_MS = "freshet.erasure.deadline.ms";
 
     private final String where;
     private final Catalog catalog;
@@ -156,6 +160,14 @@ public final class Warehouse implements AutoCloseable {
     /** The catalog properties with which commands name and create tables as the brokers do. */
     public Map<String, String> clientProperties() {
         return creation.forClients();
+    }
+
+    /** Empty unless the warehouse was opened through a broker that reports it. */
+    public Optional<Duration> erasureDeadline() {
+        return catalog instanceof RESTCatalog rest
+                ? Optional.ofNullable(rest.properties().get(ERASURE_DEADLINE_MS))
+                        .map(text -> Duration.ofMillis(Long.parseLong(text)))
+                : Optional.empty();
     }
 
     /** The tables of a cluster. */

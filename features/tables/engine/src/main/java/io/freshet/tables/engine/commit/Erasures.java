@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.util.SnapshotUtil;
 
 /**
  * What was removed from a table on purpose. A published record that is neither a row nor a dead letter stays removed if this covers it. It
@@ -80,14 +79,14 @@ public record Erasures(
 
     /** Whether rows or dead letters are known to have been removed since an ancestor of the current snapshot. */
     public static boolean existSince(Table table, long snapshotId) {
-        for (Snapshot snapshot :
-                SnapshotUtil.ancestorsBetween(table, table.currentSnapshot().snapshotId(), snapshotId)) {
-            if (ForeignDeletes.maxRows(snapshot) > 0
-                    || (snapshot.summary() != null
-                            && snapshot.summary().keySet().containsAll(BARRIER.keySet()))) {
-                return true;
-            }
-        }
-        return false;
+        return Checkpoints.hidesErasureSince(table, snapshotId)
+                || Checkpoints.ancestors(table).stream()
+                        .takeWhile(snapshot -> snapshot.snapshotId() != snapshotId)
+                        .anyMatch(Erasures::isOne);
+    }
+
+    static boolean isOne(Snapshot snapshot) {
+        return ForeignDeletes.maxRows(snapshot) > 0
+                || (snapshot.summary() != null && snapshot.summary().keySet().containsAll(BARRIER.keySet()));
     }
 }

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
-import io.freshet.tables.engine.store.FileOwnership;
 import io.freshet.tables.engine.store.TableFiles;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Map;
+import java.util.Set;
 import org.apache.iceberg.ExpireSnapshots;
-import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.ExpireSnapshots.CleanupLevel;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +25,9 @@ public final class History {
 
     /** Five days of a commit each minute. */
     private static final int MAX_SNAPSHOTS = 7_500;
+
+    /** Each has the whole history. Iceberg's default is 100. */
+    private static final String PREVIOUS_METADATA_FILES = "30";
 
     private final Table table;
     private int commits;
@@ -47,28 +54,53 @@ public final class History {
             times.sort(Comparator.reverseOrder());
             expiry.expireOlderThan(times.get(MAX_SNAPSHOTS - 1));
         }
-        if (TableUtil.formatVersion(table) >= 3) {
-            expireKeepingVectors(table, expiry);
-        } else {
-            expiry.commit();
-        }
+        TableMetadata before = DraftTable.operations(table).current();
+        expiry.cleanupLevel(CleanupLevel.NONE).commit();
+        deleteFiles(table, before);
     }
 
-    /**
-     * Iceberg deletes a Puffin file as soon as one of its deletion vectors has expired, although others may be live. Orphan removal deletes it
-     * when none is, and needs the manifests as proof if the file has no mark.
-     */
-    private static void expireKeepingVectors(Table table, ExpireSnapshots expiry) {
-        String mark = FileOwnership.marked(table, "");
-        AtomicBoolean needsManifests = new AtomicBoolean(); // Iceberg deletes them after the files that they list
-        expiry.deleteWith(location -> {
-                    if (FileFormat.fromFileName(location) == FileFormat.PUFFIN) {
-                        needsManifests.compareAndSet(false, !location.contains(mark));
-                    } else if (!needsManifests.get() || !FileOwnership.isManifest(location)) {
-                        table.io().deleteFile(location);
-                    }
-                })
-                .commit();
+    /** Reduces the older history to {@link Checkpoints}. A table that has such a long history also keeps fewer earlier metadata files. */
+    public static void thin(Table table, long nowMs) {
+        TableMetadata before = DraftTable.operations(table).refresh();
+        TableTraits traits = TableTraits.of(table);
+        if (traits.isSelfMaintained() || !traits.canDeleteFiles() || !Checkpoints.mayThin(before)) {
+            return;
+        }
+        Checkpoints.Thinning thinning = Checkpoints.thin(before, nowMs);
+        Map<String, String> properties = new HashMap<>(thinning.properties());
+        if (before.propertyAsBoolean(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)
+                && !before.properties().containsKey(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX)) {
+            properties.put(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, PREVIOUS_METADATA_FILES);
+        }
+        remove(table, thinning.expired(), properties);
+    }
+
+    /** Expires these snapshots, regardless of the table's properties. No tag or branch may point to one. */
+    public static void remove(Table table, Set<Long> snapshotIds) {
+        remove(table, snapshotIds, Map.of());
+    }
+
+    private static void remove(Table table, Set<Long> snapshotIds, Map<String, String> properties) {
+        if (snapshotIds.isEmpty()) {
+            return;
+        }
+        TableMetadata before = DraftTable.operations(table).current();
+        Transaction transaction = table.newTransaction();
+        ExpireSnapshots expiry =
+                transaction.expireSnapshots().expireOlderThan(0).cleanupLevel(CleanupLevel.NONE);
+        snapshotIds.forEach(expiry::expireSnapshotId);
+        expiry.commit();
+        if (!properties.isEmpty()) {
+            UpdateProperties update = transaction.updateProperties();
+            properties.forEach(update::set);
+            update.commit();
+        }
+        transaction.commitTransaction();
+        deleteFiles(table, before);
+    }
+
+    private static void deleteFiles(Table table, TableMetadata before) {
+        new ExpiredFiles(table.io(), before, DraftTable.operations(table).refresh()).delete();
     }
 
     /** After a commit. Now and then expires what the table's properties {@code history.expire.*} do not keep. */

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.util.SnapshotUtil;
 
 /**
  * Offsets for which it is known how much was published below them: where the commits of a table's history have ended. So a range between
@@ -31,7 +30,7 @@ public final class Marks {
         Marks marks = new Marks();
         Map<Integer, List<Correction.Range>> corrections = new HashMap<>();
         pending.forEach((partition, range) -> corrections.put(partition, new ArrayList<>(List.of(range))));
-        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+        for (Snapshot snapshot : Checkpoints.withAllCorrections(table)) {
             StreamHead.of(snapshot)
                     .ifPresent(head -> head.partitions()
                             .forEach((partition, progress) ->

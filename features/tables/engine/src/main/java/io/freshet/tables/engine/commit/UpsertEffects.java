@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -12,4 +13,10 @@ import java.util.Map;
  */
 public record UpsertEffects(boolean isTruncating, Map<String, String> summary, Map<String, String> properties) {
     public static final UpsertEffects NONE = new UpsertEffects(false, Map.of(), Map.of());
+
+    public UpsertEffects withSummary(String name, String value) {
+        Map<String, String> more = new HashMap<>(summary);
+        more.put(name, value);
+        return new UpsertEffects(isTruncating, more, properties);
+    }
 }

@@ -9,6 +9,7 @@ import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.commit.TablePosition;
 import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.rows.UpsertFiles;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,7 +48,8 @@ final class UpsertCommit {
             Consumer<IndexProgress> listener) {
         this.indexes = indexes;
         this.table = table;
-        this.change = change;
+        this.change = change.with(change.effects()
+                .withSummary(UpsertFiles.TOMBSTONES, Boolean.toString(UpsertFiles.hasTombstones(change.deletes()))));
         this.randomness = randomness;
         this.listener = listener;
     }

@@ -51,7 +51,8 @@ record Repair(
         long id = snapshot.snapshotId();
         boolean isRollback = before != null
                 && !Long.valueOf(before.snapshotId()).equals(snapshot.parentId())
-                && SnapshotUtil.isParentAncestorOf(table, before.snapshotId(), id);
+                && (SnapshotUtil.isParentAncestorOf(table, before.snapshotId(), id)
+                        || snapshot.sequenceNumber() < before.sequenceNumber());
         Map<Integer, Correction.Range> corrected = Correction.of(snapshot);
         if (!isRollback && corrected.isEmpty()) {
             return Optional.empty();

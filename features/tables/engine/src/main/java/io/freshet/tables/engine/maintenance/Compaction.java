@@ -26,10 +26,13 @@ final class Compaction {
     private final Table table;
     private final Randomness randomness;
     private final long targetBytes;
+    private final boolean isTiered;
     private int before;
     private int after;
+    private boolean isComplete = true;
 
-    Compaction(Table table, Randomness randomness, long targetBytes) {
+    Compaction(Table table, Randomness randomness, long targetBytes, boolean isTiered) {
+        this.isTiered = isTiered;
         this.table = table;
         this.randomness = randomness;
         this.targetBytes = targetBytes;
@@ -45,25 +48,32 @@ final class Compaction {
         return after;
     }
 
-    void run() {
-        rewriteRows(MIN_INPUT_FILES);
+    /** False if other commits have prevented a part of the work. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** @param erases whether to rewrite every file that has deleted rows */
+    void run(boolean erases) {
+        rewriteRows(MIN_INPUT_FILES, false);
         table.refresh();
         DeleteMode mode = DeleteMode.of(table);
         DeleteRewrite.Outcome merge = new DeleteRewrite(table, randomness, mode, Map.of()).run();
-        if (merge == DeleteRewrite.Outcome.COMMITTED && mode == DeleteMode.positions) {
+        isComplete &= merge != DeleteRewrite.Outcome.OVERTAKEN;
+        if (mode == DeleteMode.positions && (erases || merge == DeleteRewrite.Outcome.COMMITTED)) {
             // Only now does the metadata show how many rows of each file are deleted.
-            rewriteRows(Integer.MAX_VALUE);
+            rewriteRows(Integer.MAX_VALUE, erases);
         }
     }
 
-    private void rewriteRows(int minInputFiles) {
+    private void rewriteRows(int minInputFiles, boolean erases) {
         table.refresh();
         Snapshot start = table.currentSnapshot();
         if (start == null || TableUtil.formatVersion(table) > MAX_FORMAT_VERSION) {
             return;
         }
         boolean hasPositions = DeleteMode.of(table) == DeleteMode.positions;
-        BinPackRewriteFilePlanner planner = new CompactionPlanner(table, start.snapshotId());
+        BinPackRewriteFilePlanner planner = new CompactionPlanner(table, start.snapshotId(), isTiered, erases);
         // Positions are cheap to apply, so Iceberg's threshold of 30% deleted rows decides. Otherwise any delete file
         // does.
         planner.init(Map.of(
@@ -81,10 +91,12 @@ final class Compaction {
             for (RewriteFileGroup group : groups) {
                 new GroupRewrite(table, randomness, live, plan, group.fileScanTasks())
                         .run()
-                        .ifPresent(written -> {
-                            before += group.fileScanTasks().size();
-                            after += written.size();
-                        });
+                        .ifPresentOrElse(
+                                written -> {
+                                    before += group.fileScanTasks().size();
+                                    after += written.size();
+                                },
+                                () -> isComplete = false);
             }
         } catch (IOException e) {
             throw FileRows.unreadable(table, e);

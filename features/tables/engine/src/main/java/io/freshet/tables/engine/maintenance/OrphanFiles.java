@@ -44,15 +44,18 @@ final class OrphanFiles {
     /**
      * Deletes orphans older than {@code beforeMs}. Newer files may belong to a commit in progress.
      *
+     * @param ownRowsBeforeMs the same for the Parquet files with the table's mark
      * @return the number of deleted files; 0 if the store cannot list files, or if they may belong to another table
      */
-    int delete(long beforeMs) {
-
+    int delete(long beforeMs, long ownRowsBeforeMs) {
+        String mark = FileOwnership.marked(table, "");
         // First the list, then what is known: a file that is committed in between is known then.
         Set<String> old = new HashSet<>();
         try {
             for (FileInfo file : TableFiles.listOwned(table, table::refresh).orElse(List.of())) {
-                if (file.createdAtMillis() < beforeMs) {
+                boolean hasOwnRows =
+                        file.location().contains(mark) && file.location().endsWith(".parquet");
+                if (file.createdAtMillis() < (hasOwnRows ? ownRowsBeforeMs : beforeMs)) {
                     old.add(file.location());
                 }
             }

@@ -10,12 +10,21 @@ import io.freshet.tables.engine.store.TableFiles;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 
 /** Does all that a table needs now and then. Publishers go on meanwhile. Used by one thread. */
 public final class TableMaintenance {
     private static final int MAX_MANIFESTS = 10;
+
+    /** Larger manifests are not merged again, so the work does not grow with the table. */
+    private static final long SMALL_MANIFEST_BYTES = 1 << 20;
+
+    /** A replay of dead letters holds no claim, so only their age protects its files. */
+    private static final Duration MIN_ORPHAN_AGE = Duration.ofHours(12);
 
     private final Clock clock;
     private final Randomness randomness;
@@ -24,17 +33,32 @@ public final class TableMaintenance {
     /**
      * @param fileBytes what files should have
      * @param orphanAge files that no snapshot knows are deleted when they are older
+     * @param erasureDeadline the time within which deleted rows leave all files
      */
-    public record Limits(long fileBytes, Duration orphanAge) {}
+    public record Limits(long fileBytes, Duration orphanAge, Duration erasureDeadline) {
+        public static final Duration DEFAULT_ORPHAN_AGE = Duration.ofDays(3);
 
-    /** What was done: numbers of files, manifests and snapshots. */
+        /** The default of {@code storage.erasure.deadline.ms}. */
+        public static final Duration DEFAULT_ERASURE_DEADLINE = Duration.ofDays(1);
+
+        public Limits(long fileBytes, Duration orphanAge) {
+            this(fileBytes, orphanAge, DEFAULT_ERASURE_DEADLINE);
+        }
+    }
+
+    /**
+     * What was done: numbers of files, manifests and snapshots.
+     *
+     * @param erasureObstacle see {@link Erasure#obstacle}
+     */
     public record Done(
             int filesBefore,
             int filesAfter,
             int manifestsBefore,
             int manifestsAfter,
             int snapshotsExpired,
-            int orphans) {}
+            int orphans,
+            String erasureObstacle) {}
 
     public TableMaintenance(Clock clock, Randomness randomness, Limits limits) {
         this.clock = clock;
@@ -44,37 +68,87 @@ public final class TableMaintenance {
 
     /** @param kept files in the table's directory that will be committed later */
     public Done run(Table table, Set<String> kept) {
-        TableTraits traits = TableTraits.of(table);
-        if (traits.isSelfMaintained()) {
-            return new Done(0, 0, 0, 0, expire(table), 0);
-        }
-        TableFiles.requireExclusive(table);
-        Compaction compaction = new Compaction(table, randomness, limits.fileBytes());
-        compaction.run();
-        int manifestsBefore = manifests(table);
-        if (manifestsBefore > MAX_MANIFESTS) {
-            new MaintenanceCommit(table)
-                    .commit(view -> view.rewriteManifests()
-                            .clusterBy(file -> file.specId() + String.valueOf(file.partition())));
-        }
-        int manifestsAfter = manifests(table);
-        int expired = expire(table);
-        int orphans = traits.canDeleteFiles()
-                ? new OrphanFiles(table, kept)
-                        .delete(clock.wallMs() - limits.orphanAge().toMillis())
-                : 0;
-        return new Done(compaction.before(), compaction.after(), manifestsBefore, manifestsAfter, expired, orphans);
+        return run(table, kept, true);
     }
 
     public Clock clock() {
         return clock;
     }
 
-    /** Only larger files of small ones. */
+    /** The history of dead letters is not thinned, because a rollback of the main table needs their matching snapshot. */
+    public Done runOnDeadLetters(Table letters, Set<String> kept) {
+        return run(letters, kept, false);
+    }
+
+    private Done run(Table table, Set<String> kept, boolean thins) {
+        TableTraits traits = TableTraits.of(table);
+        if (traits.isSelfMaintained()) {
+            return new Done(0, 0, 0, 0, countExpired(table, () -> History.expire(table)), 0, "");
+        }
+        TableFiles.requireExclusive(table);
+        Erasure erasure = new Erasure(table, limits.erasureDeadline(), clock);
+        boolean erases = erasure.isRewriteDue();
+        Compaction compaction = new Compaction(table, randomness, limits.fileBytes(), true);
+        compaction.run(erases);
+        int manifestsBefore = manifests(table);
+        mergeManifests(table, erases);
+        int manifestsAfter = manifests(table);
+        if (erases && compaction.isComplete()) {
+            erasure.rewritten();
+        }
+        int expired = countExpired(table, () -> {
+            erasure.finish();
+            if (thins) {
+                History.thin(table, clock.wallMs());
+            }
+            History.expire(table);
+        });
+        int orphans = traits.canDeleteFiles() ? deleteOrphans(table, kept, erasure) : 0;
+        return new Done(
+                compaction.before(),
+                compaction.after(),
+                manifestsBefore,
+                manifestsAfter,
+                expired,
+                orphans,
+                Erasure.obstacle(table));
+    }
+
+    /** Whether {@link #run} must run now to meet the erasure deadline. Reads no files. */
+    public boolean isErasureDue(Table table) {
+        return new Erasure(table, limits.erasureDeadline(), clock).isDue();
+    }
+
+    /** Only merges small files, all of them at once, as another engine would. */
     public Done compact(Table table) {
-        Compaction compaction = new Compaction(table, randomness, limits.fileBytes());
-        compaction.run();
-        return new Done(compaction.before(), compaction.after(), 0, 0, 0, 0);
+        Compaction compaction = new Compaction(table, randomness, limits.fileBytes(), false);
+        compaction.run(false);
+        return new Done(compaction.before(), compaction.after(), 0, 0, 0, 0, "");
+    }
+
+    /** The entry of a removed file still has its minimum and maximum values, so an erasure also drops those entries. */
+    private void mergeManifests(Table table, boolean erases) {
+        Snapshot current = table.currentSnapshot();
+        Predicate<ManifestFile> isMerged =
+                manifest -> manifest.length() < SMALL_MANIFEST_BYTES || (erases && manifest.hasDeletedFiles());
+        if (current != null
+                && (erases
+                        || current.dataManifests(table.io()).stream()
+                                        .filter(isMerged)
+                                        .count()
+                                > MAX_MANIFESTS)) {
+            new MaintenanceCommit(table)
+                    .commit(view -> view.rewriteManifests().rewriteIf(isMerged).clusterBy(DataFile::specId));
+        }
+    }
+
+    /** The data files that a killed writer has left can have deleted rows too, so by default they do not outlast the deadline. */
+    private int deleteOrphans(Table table, Set<String> kept, Erasure erasure) {
+        long ageMs = limits.orphanAge().toMillis();
+        long ownRowsAgeMs = erasure.isTracked() && limits.orphanAge().equals(Limits.DEFAULT_ORPHAN_AGE)
+                ? Math.clamp(limits.erasureDeadline().toMillis() / 2, MIN_ORPHAN_AGE.toMillis(), ageMs)
+                : ageMs;
+        return new OrphanFiles(table, kept).delete(clock.wallMs() - ageMs, clock.wallMs() - ownRowsAgeMs);
     }
 
     private static int manifests(Table table) {
@@ -83,10 +157,9 @@ public final class TableMaintenance {
         return current == null ? 0 : current.dataManifests(table.io()).size();
     }
 
-    /** Expires snapshots according to the table's {@code history.expire.*} properties. */
-    private static int expire(Table table) {
+    private static int countExpired(Table table, Runnable expiration) {
         Set<Long> before = ids(table);
-        History.expire(table);
+        expiration.run();
         table.refresh();
         before.removeAll(ids(table));
         return before.size();

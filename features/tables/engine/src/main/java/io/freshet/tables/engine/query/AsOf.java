@@ -3,11 +3,11 @@ package io.freshet.tables.engine.query;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.commit.Checkpoints;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ public record AsOf(@Nullable Long snapshotId, @Nullable Instant time) {
         if (snapshotId != null) {
             found = table.snapshot(snapshotId);
         } else {
-            for (Snapshot one : SnapshotUtil.currentAncestors(table)) {
+            for (Snapshot one : Checkpoints.ancestors(table)) {
                 if (found == null && time != null && one.timestampMillis() <= time.toEpochMilli()) {
                     found = one;
                 }
@@ -50,7 +50,7 @@ public record AsOf(@Nullable Long snapshotId, @Nullable Instant time) {
 
     private static String known(Table table) {
         Snapshot oldest = table.currentSnapshot();
-        for (Snapshot one : SnapshotUtil.currentAncestors(table)) {
+        for (Snapshot one : Checkpoints.ancestors(table)) {
             oldest = one;
         }
         return "the oldest retained snapshot is " + oldest.snapshotId() + " from "

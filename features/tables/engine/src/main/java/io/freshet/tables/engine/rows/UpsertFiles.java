@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * so it also finds a row that was in another one. Used by one thread.
  */
 public final class UpsertFiles {
+    /** The summary property that shows whether a commit deletes keys, as opposed to only replacing rows. */
+    public static final String TOMBSTONES = "freshet.tombstones";
+
+    /** In the name of a key file, so that it reaches the committer from a writer of any release. */
+    private static final String WITHOUT_TOMBSTONES = "updates-deletes";
+
     private final Table before;
     private final Table table;
     private final Upserts upserts;
@@ -115,7 +121,7 @@ public final class UpsertFiles {
             return Optional.empty();
         }
         Schema columns = TypeUtil.select(table.schema(), keys.deleteIds());
-        OutputFile output = newFile("deletes");
+        OutputFile output = newFile(upserts.hasTombstones() ? "deletes" : WITHOUT_TOMBSTONES);
         deletes = output;
         try {
             EqualityDeleteWriter<Record> writer = HadoopDefaults.skip(Parquet::writeDeletes, output)
@@ -133,6 +139,11 @@ public final class UpsertFiles {
         } catch (IOException | UncheckedIOException e) {
             throw unavailable(e);
         }
+    }
+
+    /** The value of {@link #TOMBSTONES} for files from {@link #writeDeletes}. */
+    public static boolean hasTombstones(List<DeleteFile> keyFiles) {
+        return keyFiles.stream().anyMatch(file -> !file.location().endsWith(WITHOUT_TOMBSTONES + ".parquet"));
     }
 
     /** Deletes the files other than those of rows. They must not be in the table. */

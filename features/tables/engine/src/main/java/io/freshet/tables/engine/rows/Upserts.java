@@ -40,6 +40,7 @@ public final class Upserts {
     private final Map<Integer, Origin> truncates = new HashMap<>();
 
     private @Nullable Origin newTruncate;
+    private boolean hasTombstones;
     private long sizeBytes;
     private long keyMovedMs = Origin.UNKNOWN;
 
@@ -64,6 +65,7 @@ public final class Upserts {
         if (change instanceof RowChange.Write write) {
             write(write, Objects.requireNonNull(row), record, layout);
         } else if (change instanceof RowChange.Delete delete) {
+            hasTombstones = true;
             delete(delete);
         } else {
             truncates.put(change.origin().partition(), change.origin());
@@ -175,6 +177,10 @@ public final class Upserts {
     /** The latest TRUNCATE of this commit. */
     public Optional<Origin> truncate() {
         return Optional.ofNullable(newTruncate);
+    }
+
+    boolean hasTombstones() {
+        return hasTombstones;
     }
 
     boolean isOrdered() {

@@ -256,6 +256,16 @@ final class FollowedTopic implements AutoCloseable {
         }
     }
 
+    /** False if that is unknown; the next regular maintenance reports the cause. */
+    boolean isErasureDue() {
+        try {
+            return !isPausedByOperator() && parts.writer.isErasureDue(topic);
+        } catch (RuntimeException | Error e) {
+            LOG.debug("Cannot check the table for topic {} for deleted rows", topic.topic(), e);
+            return false;
+        }
+    }
+
     private long failed(FreshetException error) {
         meters.failed();
         isIsolated |= error.getCause() instanceof OutOfMemoryError;

@@ -7,6 +7,7 @@ import io.freshet.objectstore.StoreAddress;
 import io.freshet.tables.api.ExternalCatalog.Kind;
 import io.freshet.tables.api.TableHost;
 import io.freshet.tables.engine.catalog.ExternalCatalogs;
+import io.freshet.tables.engine.catalog.ParsedMetadata;
 import io.freshet.tables.engine.catalog.QuorumCatalog;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.rest.RestCatalog;
@@ -17,11 +18,13 @@ import java.util.Map;
 /**
  * The warehouse that a server's settings name.
  *
+ * @param forRounds the same tables, with cached metadata. Snapshots cache their manifest lists, so maintenance would miss a lost one there
  * @param clientDefaults what other engines need to reach its files
  */
-record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String> clientDefaults)
+record HostWarehouse(Warehouse warehouse, Warehouse forRounds, ObjectStore store, Map<String, String> clientDefaults)
         implements AutoCloseable {
     private static final String DIRECTORY = "/tables";
+    private static final int HEAP_PER_CACHED_BYTE = 32;
 
     static HostWarehouse open(TableHost host) {
         StoreAddress address = ObjectStores.address(host.warehouse());
@@ -45,7 +48,14 @@ record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String>
                     .map(outer -> ExternalCatalogs.open(outer, files, location, clientDefaults))
                     .orElseGet(
                             () -> Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness())));
-            return new HostWarehouse(warehouse, store, clientDefaults);
+            ParsedMetadata parsed = new ParsedMetadata(Runtime.getRuntime().maxMemory() / HEAP_PER_CACHED_BYTE);
+            Warehouse forRounds = host.external().isPresent()
+                    ? warehouse
+                    : Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness(), parsed));
+            clientDefaults.put(
+                    Warehouse.ERASURE_DEADLINE_MS,
+                    Long.toString(host.erasureDeadline().toMillis()));
+            return new HostWarehouse(warehouse, forRounds, store, clientDefaults);
         } catch (RuntimeException e) {
             store.close();
             throw e;

@@ -31,24 +31,29 @@ import org.apache.iceberg.Table;
 
 /** Writes tables in this process, on the caller's thread. */
 final class LocalWriter implements TableWriter {
-    private static final TableMaintenance.Limits MAINTENANCE =
-            new TableMaintenance.Limits(128L << 20, Duration.ofDays(3));
+    private static final long FILE_BYTES = 128L << 20;
 
     private final TableHost host;
     private final Warehouse warehouse;
+    private final Warehouse forRounds;
     private final LogPool logs;
     private final TableMaintenance maintenance;
     private final KeyIndexes indexes;
     private final CpuGovernor governor;
     private final RoundPacing pacing;
 
-    LocalWriter(TableHost host, Warehouse warehouse) {
+    LocalWriter(TableHost host, HostWarehouse tables) {
         this.host = host;
-        this.warehouse = warehouse;
+        this.warehouse = tables.warehouse();
+        this.forRounds = tables.forRounds();
         this.logs = new LogPool(host.clients(), 2 * host.writerSlots());
         this.governor = new CpuGovernor(host.writerCpuPercent(), host.clock());
         this.pacing = new RoundPacing(governor, host.clock());
-        this.maintenance = new TableMaintenance(host.clock(), host.randomness(), MAINTENANCE);
+        this.maintenance = new TableMaintenance(
+                host.clock(),
+                host.randomness(),
+                new TableMaintenance.Limits(
+                        FILE_BYTES, TableMaintenance.Limits.DEFAULT_ORPHAN_AGE, host.erasureDeadline()));
         this.indexes = KeyIndexes.in(host.scratch().resolve("keys"), host.clock());
     }
 
@@ -78,7 +83,7 @@ final class LocalWriter implements TableWriter {
     }
 
     private void publishRound(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
-        Warehouse creating = warehouse
+        Warehouse creating = forRounds
                 .forTopic(topic)
                 .creatingTablesWhile(
                         () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
@@ -127,6 +132,12 @@ final class LocalWriter implements TableWriter {
                 .ifPresent(table -> RowExpiry.configure(table, settings.rows()));
         governor.runMaintenance(() -> Tables.maintain(
                 warehouse.forTopic(topic), TopicSettings.of(topic).table(), maintenance));
+    }
+
+    @Override
+    public boolean isErasureDue(TopicTable topic) {
+        return Tables.isErasureDue(
+                forRounds.forTopic(topic), TopicSettings.of(topic).table(), maintenance);
     }
 
     @Override

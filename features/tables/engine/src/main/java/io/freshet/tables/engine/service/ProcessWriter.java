@@ -142,6 +142,11 @@ final class ProcessWriter implements TableWriter {
     }
 
     @Override
+    public boolean isErasureDue(TopicTable topic) {
+        return running().writer.isErasureDue(topic);
+    }
+
+    @Override
     public IndexStatus index(TopicTable topic, IndexAction action) {
         return running().writer.index(topic, action);
     }
@@ -170,6 +175,7 @@ final class ProcessWriter implements TableWriter {
                     (isIsolated ? host.scratch().resolve("isolated") : host.scratch()).toString(),
                     host.writerSlots(),
                     host.writerCpuPercent(),
+                    host.erasureDeadline().toMillis(),
                     host.external().orElse(null));
         } catch (RuntimeException e) {
             child = null;

@@ -21,6 +21,7 @@ import io.freshet.tables.engine.catalog.CatalogErrors;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.lineage.Lineage;
+import io.freshet.tables.engine.maintenance.Erasure;
 import io.freshet.tables.engine.rest.RestCatalog;
 import io.freshet.tables.engine.store.MetadataMemory;
 import io.freshet.tables.engine.writers.RoundQueue;
@@ -97,8 +98,7 @@ final class TablePublishers implements TableService {
         // No other process reaches a store in memory.
         boolean isApart = writing == TableEngine.Writing.IN_OWN_PROCESS
                 && !host.warehouse().startsWith("memory:");
-        TableWriter writer =
-                isApart ? new ProcessWriter(host, this::hasTables, false) : new LocalWriter(host, warehouse);
+        TableWriter writer = isApart ? new ProcessWriter(host, this::hasTables, false) : new LocalWriter(host, tables);
         TableWriter isolatedWriter = isApart ? new ProcessWriter(host, this::hasTables, true) : writer;
         TableProblems problems = new TableProblems(host.catalog());
         queries = new TableQueries(warehouse, problems);
@@ -203,15 +203,25 @@ final class TablePublishers implements TableService {
         if (topic.health().isDamaged()) {
             delayMs = Math.min(delayMs, FollowedTopic.REPAIRABLE_MS);
         }
-        host.scheduler().schedule(delayMs, () -> {
+        maintainWithin(delayMs, topic);
+    }
+
+    /** Maintenance runs earlier if the erasure deadline requires it. */
+    private void maintainWithin(long delayMs, FollowedTopic topic) {
+        long stepMs = Math.min(delayMs, Erasure.checkIntervalMs(host.erasureDeadline()));
+        host.scheduler().schedule(stepMs, () -> {
             if (topic.isStopped()) {
                 return;
             }
             try {
                 upkeeps.execute(() -> {
                     useOwnLibraries();
-                    topic.maintain();
-                    maintainLater(topic);
+                    if (stepMs == delayMs || topic.isErasureDue()) {
+                        topic.maintain();
+                        maintainLater(topic);
+                    } else {
+                        maintainWithin(delayMs - stepMs, topic);
+                    }
                 });
             } catch (RejectedExecutionException e) {
                 LOG.debug(

@@ -14,6 +14,7 @@ import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
 import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.maintenance.Erasure;
 import io.freshet.tables.engine.retype.MismatchAdvice;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.RowLayout;
@@ -96,7 +97,9 @@ final class TableQueries {
                 name.toString(),
                 table.map(Table::location).orElse(""),
                 !incomplete.isEmpty() ? "incomplete" : head.isPresent() ? "published" : "new",
-                incomplete,
+                Stream.of(incomplete, table.map(Erasure::obstacle).orElse(""))
+                        .filter(reason -> !reason.isEmpty())
+                        .collect(Collectors.joining(". ")),
                 head.map(TableQueries::rows).orElse(0L),
                 table.map(Table::currentSnapshot).map(Snapshot::timestampMillis).orElse(0L),
                 offsets(topic, head));

@@ -22,6 +22,11 @@ interface TableWriter extends AutoCloseable {
     /** Larger files, a shorter history, nothing left over. */
     void maintain(TopicTable topic);
 
+    /** Whether {@link #maintain} must run now to meet the erasure deadline. */
+    default boolean isErasureDue(TopicTable topic) {
+        return false;
+    }
+
     /** Scans or discards this writer's key index of the table. */
     default IndexStatus index(TopicTable topic, IndexAction action) {
         return IndexStatus.unavailable("the writer keeps no key indexes");

@@ -34,6 +34,7 @@ public final class WriterCalls {
                 String scratch,
                 int writerSlots,
                 int writerCpuPercent,
+                long erasureDeadlineMs,
                 @Nullable ExternalCatalog catalog);
 
         void publish(TopicTable topic, long round);
@@ -41,6 +42,8 @@ public final class WriterCalls {
         WriteResult write(TopicTable topic, WriteTask task, long round);
 
         void maintain(TopicTable topic);
+
+        boolean isErasureDue(TopicTable topic);
 
         IndexStatus index(TopicTable topic, IndexAction action);
     }

@@ -27,6 +27,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
             String scratch,
             int writerSlots,
             int writerCpuPercent,
+            long erasureDeadlineMs,
             @Nullable ExternalCatalog catalog) {
         Threads.scheduler("freshet-table-heartbeat").scheduleRepeatedly(HEARTBEAT_MS, server::heartbeat);
         systemProperties.forEach(System.getProperties()::putIfAbsent);
@@ -85,6 +87,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
                 Path.of(scratch),
                 writerSlots,
                 writerCpuPercent,
+                Duration.ofMillis(erasureDeadlineMs),
                 server,
                 Optional.ofNullable(catalog),
                 Optional.empty(),
@@ -95,7 +98,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
                 Threads.scheduler("freshet-scheduler"),
                 Randomness.secure(),
                 meters);
-        writer = new LocalWriter(host, HostWarehouse.open(host).warehouse());
+        writer = new LocalWriter(host, HostWarehouse.open(host));
     }
 
     @Override
@@ -129,6 +132,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         } finally {
             server.count(counters.increases());
         }
+    }
+
+    @Override
+    public boolean isErasureDue(TopicTable topic) {
+        return requireNonNull(writer).isErasureDue(topic);
     }
 
     /** Used by the thread that publishes. */

@@ -26,7 +26,7 @@ public record TableDirectory(String prefix) {
         return of(location.replaceFirst("(/metadata)?/[^/]*$", ""));
     }
 
-    static String normalize(String location) {
+    public static String normalize(String location) {
         String path = FILE_SCHEME.matcher(location).replaceFirst("");
         return SLASHES.matcher(S3_SCHEME.matcher(path).replaceFirst("s3:")).replaceAll("/");
     }

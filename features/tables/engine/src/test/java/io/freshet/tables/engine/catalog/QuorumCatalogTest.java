@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.iceberg.Schema;
@@ -87,6 +88,23 @@ class QuorumCatalogTest {
         var schemaChange = theirs.updateSchema().addColumn("x", Types.LongType.get());
         mine.updateSchema().addColumn("y", Types.LongType.get()).commit();
         assertThatThrownBy(schemaChange::commit).isInstanceOf(CommitFailedException.class);
+    }
+
+    @Test
+    void aRepeatedChangeThatHasLeftTheMetadataLogIsNotReportedAsFailed() {
+        QuorumCatalog catalog = catalog();
+        catalog.createNamespace(Namespace.of("shop"));
+        Table table = catalog.buildTable(ORDERS, SCHEMA)
+                .withProperty("write.metadata.previous-versions-max", "1")
+                .create();
+        entries.repeatNextChange(() -> List.of("1", "2")
+                .forEach(value -> catalog.loadTable(ORDERS)
+                        .updateProperties()
+                        .set("b", value)
+                        .commit()));
+
+        assertThatThrownBy(() -> table.updateProperties().set("a", "1").commit())
+                .isInstanceOf(CommitStateUnknownException.class);
     }
 
     @Test
