@@ -108,6 +108,9 @@ public final class FreshetVersion {
     /** Data objects on the disks of nodes during an outage of the object store. */
     public static final short STAGED_OBJECTS = TAGGED_FIELDS;
 
+    /** The table settings for mismatched JSON values, excluded fields and row retention, which earlier releases do not apply. */
+    public static final short TABLE_LIMITS = TAGGED_FIELDS;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, TAGGED_FIELDS);
 

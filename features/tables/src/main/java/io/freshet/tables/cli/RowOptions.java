@@ -107,6 +107,15 @@ final class RowOptions {
     }
 
     @Option(
+            names = "--exclude-fields",
+            paramLabel = "PATHS",
+            description = "The fields that are never written, for example \"email, customer.phone\", or none"
+                    + " (default: those that the table excludes).")
+    void excludedFields(String text) {
+        settings.put(RowSettings.EXCLUDE_FIELDS, text);
+    }
+
+    @Option(
             names = "--deletes",
             paramLabel = "KIND",
             description = "How an upsert table removes replaced rows: positions (position deletes, or deletion vectors"

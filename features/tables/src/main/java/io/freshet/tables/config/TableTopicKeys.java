@@ -32,6 +32,14 @@ public final class TableTopicKeys implements FeatureTopicKeys {
     private static final Set<String> NAME_KEYS =
             Set.of("table.name", NAMESPACE, TableKeys.DEFAULT_NAMESPACE, "automq.table.topic.namespace");
 
+    /** The keys that need {@link FreshetVersion#TABLE_LIMITS}. */
+    private static final List<String> LIMIT_KEYS =
+            List.of("table.json.mismatches", "table.exclude.fields", "table.row.retention.ms");
+
+    /** A declaration of the type {@code none} or {@code variant}, for which earlier releases would pause the table. */
+    private static final Pattern NEW_DECLARATION =
+            Pattern.compile("(?i):[\\s\"'`]*+(?:none|variant)\\b|\\bvariant\\s*+>");
+
     /** Excludes the punctuation of a malformed password or of a parameter in the path. */
     private static final Pattern PLAIN_PATH = Pattern.compile("[^@;=&]*");
 
@@ -221,6 +229,15 @@ public final class TableTopicKeys implements FeatureTopicKeys {
         try {
             if (configs.containsKey(TableKeys.DEFAULT_NAMESPACE)) {
                 FreshetVersion.require(level, FreshetVersion.DEFAULT_NAMESPACE, TableKeys.DEFAULT_NAMESPACE);
+            }
+            LIMIT_KEYS.stream()
+                    .filter(configs::containsKey)
+                    .forEach(key -> FreshetVersion.require(level, FreshetVersion.TABLE_LIMITS, key));
+            if (NEW_DECLARATION
+                    .matcher(configs.getOrDefault("table.column.types", ""))
+                    .find()) {
+                FreshetVersion.require(
+                        level, FreshetVersion.TABLE_LIMITS, "The type none or variant in table.column.types");
             }
             if (BrokerPool.parse(configs.getOrDefault(TableKeys.BROKERS, "")).hasRanges()) {
                 FreshetVersion.require(level, FreshetVersion.BROKER_RANGES, "A range in " + TableKeys.BROKERS);

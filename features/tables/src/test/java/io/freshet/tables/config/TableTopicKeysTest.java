@@ -101,6 +101,26 @@ class TableTopicKeysTest {
     }
 
     @Test
+    void settingsThatOldBrokersDoNotApplyAreRejectedWhileTheyMayRun() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
+        short before = FreshetVersion.TABLE_LIMITS - 1;
+
+        validation.validateLevel(TOPIC, Map.of("table.column.types", "none"), before);
+        validation.validateLevel(TOPIC, Map.of("table.column.types", "variant:json, none:int"), before);
+        for (Map<String, String> setting : List.of(
+                Map.of("table.json.mismatches", "keep"),
+                Map.of("table.exclude.fields", "email"),
+                Map.of("table.row.retention.ms", "1000"),
+                Map.of("table.column.types", "a:int, b: none"),
+                Map.of("table.column.types", "a:list<variant>"))) {
+            validation.validateLevel(TOPIC, setting, FreshetVersion.TABLE_LIMITS);
+            assertThatThrownBy(() -> validation.validateLevel(TOPIC, setting, before))
+                    .isInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContainingAll(setting.keySet().iterator().next(), "freshet.version=7");
+        }
+    }
+
+    @Test
     void aRangeOfTableBrokersIsRejectedWhileOldBrokersMayRun() {
         ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
         Map<String, String> range = Map.of("table.brokers", "100-");

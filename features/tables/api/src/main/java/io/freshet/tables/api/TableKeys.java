@@ -123,21 +123,21 @@ public final class TableKeys {
                     STRING,
                     "",
                     MEDIUM,
-                    "The partition spec of the table, for example day(created), bucket(16, id).")
+                    "The partition spec of the table, for example day(created), bucket(16, id). If empty, the table keeps its partitioning; none removes it.")
             .define(
                     "table.sort.by",
                     STRING,
                     "",
                     LOW,
-                    "The sort order of rows within a data file, for example created desc, id.")
+                    "The sort order of rows within a data file, for example created desc, id. If empty, the table keeps its order; none removes it.")
             .define(
                     "table.column.types",
                     STRING,
                     "",
                     MEDIUM,
                     "The declared column types by field path, for example price:decimal(18,2), created:timestamptz,"
-                            + " attrs:map<string,string>, payload:json. If empty, the table keeps its declarations;"
-                            + " none removes them.")
+                            + " attrs:map<string,string>, payload:json. They are added to the table's earlier declarations."
+                            + " FIELD:none removes one, and none removes all.")
             .define(
                     "table.json.mismatches",
                     STRING,
@@ -151,7 +151,7 @@ public final class TableKeys {
                     STRING,
                     "",
                     LOW,
-                    "The paths of the fields that are never written to the table, for example email, customer.phone.")
+                    "The paths of the fields that are never written to the table, for example email, customer.phone. If empty, the table keeps its exclusions; none removes them.")
             .define(
                     "table.row.retention.ms",
                     LONG,

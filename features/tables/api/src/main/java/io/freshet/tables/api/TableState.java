@@ -11,7 +11,7 @@ import java.util.Map;
  * @param status {@code new}, {@code published}, {@code incomplete} (it has dead letters, or values that do not fit their columns), {@code indexing} (it waits for its key index),
  *     {@code paused} (an operator has to act) or {@code stalled} (it does not advance,
  *     and the broker keeps retrying)
- * @param reason why it is incomplete, indexing, paused or stalled, and what prevents the erasure of deleted rows; otherwise empty
+ * @param reason why it is incomplete, indexing, paused or stalled, which names in its settings are unknown, and what prevents the erasure of deleted rows; otherwise empty
  * @param rows that were published so far
  * @param committedAtMs time of the last commit; 0 if there is none
  * @param offsets by partition, the first offset that is not in the table

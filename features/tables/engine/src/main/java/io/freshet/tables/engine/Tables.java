@@ -92,8 +92,8 @@ public final class Tables {
         }
     }
 
-    /** The same with writers and key indexes that outlive the call. */
-    public static void publish(
+    /** The same with writers and key indexes that outlive the call. Returns the table. */
+    public static Table publish(
             Warehouse warehouse,
             TopicLog log,
             PublishSettings settings,
@@ -113,6 +113,7 @@ public final class Tables {
                         Clock.system(),
                         Randomness.secure())
                 .run(isStopped, listener);
+        return table;
     }
 
     /** INVALID if the catalog is known to reject a setting. */

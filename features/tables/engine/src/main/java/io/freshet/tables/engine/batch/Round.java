@@ -11,8 +11,10 @@ import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
 import io.freshet.tables.engine.deadletters.DeadLetterFile;
 import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.deadletters.WithheldRecords;
 import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
+import io.freshet.tables.engine.formats.ExcludedFields;
 import io.freshet.tables.engine.formats.SchemaIds;
 import io.freshet.tables.engine.formats.TypeMapping;
 import io.freshet.tables.engine.rows.OffsetRuns;
@@ -237,7 +239,12 @@ public final class Round {
                     firstReason = reason;
                     letters = deadLetters.newFile(commitId);
                 }
-                count.deadLetterDigest += letters.add(record, reason);
+                ExcludedFields excluded = batch.excluded();
+                count.deadLetterDigest += excluded.isEmpty()
+                        ? letters.add(record, reason)
+                        : letters.add(
+                                WithheldRecords.of(record, excluded.affectsKeys(), excluded.affectsHeaders()),
+                                WithheldRecords.reason(reason));
                 count.deadLetters++;
             }
         }

@@ -8,6 +8,7 @@ import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.UpsertEffects;
 import io.freshet.tables.engine.formats.ConvertedRecord;
 import io.freshet.tables.engine.formats.Decoders;
+import io.freshet.tables.engine.formats.ExcludedFields;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.rows.FileShape;
 import io.freshet.tables.engine.rows.HeapSize;
@@ -135,6 +136,10 @@ public final class RowBatch {
         return 0;
     }
 
+    ExcludedFields excluded() {
+        return converter.excluded();
+    }
+
     boolean changesProperties() {
         return !converter.properties().isEmpty();
     }
@@ -182,7 +187,7 @@ public final class RowBatch {
     /** What else the commit must do. Follows {@link #finishRows}. */
     UpsertEffects effects() {
         if (upsertFiles == null) {
-            return UpsertEffects.NONE;
+            return new UpsertEffects(false, Map.of(), converter.properties());
         }
         String text = truncation.map(Truncation::text).orElse("");
         Map<String, String> properties = new HashMap<>(converter.properties());

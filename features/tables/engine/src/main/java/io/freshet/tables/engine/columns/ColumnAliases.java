@@ -36,7 +36,7 @@ public record ColumnAliases(
     private static final String FIELDS_PROPERTY = "freshet.field-names";
     private static final String EXACT_PROPERTY = "freshet.exact-column";
     private static final String MISMATCHES_PROPERTY = "freshet.mismatched-fields";
-    static final String OLD_VALUES = "#old values of ";
+    public static final String OLD_VALUES = "#old values of ";
 
     /** The table properties that refer to column ids. */
     public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY, MISMATCHES_PROPERTY);

@@ -10,7 +10,7 @@ import org.apache.iceberg.types.Type.TypeID;
 import org.apache.iceberg.types.Types.NestedField;
 
 /** Recognizes the JSON objects whose keys are data, such as IDs, and would each get a column. */
-final class DataKeys {
+public final class DataKeys {
     /** The number of columns up to which an object whose values are all of one kind gets new fields. */
     static final int MAX_COLUMNS = 200;
 
@@ -36,6 +36,11 @@ final class DataKeys {
         }
         return object.keySet().stream()
                 .allMatch(key -> DATA.matcher(key.toString()).matches());
+    }
+
+    /** Whether a key is data, and not the name of a field. */
+    public static boolean isOne(String key) {
+        return DATA.matcher(key).matches();
     }
 
     private static Object kindOf(Object value) {

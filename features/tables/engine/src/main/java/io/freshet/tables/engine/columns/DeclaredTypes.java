@@ -159,6 +159,14 @@ public final class DeclaredTypes {
         }
     }
 
+    /** The paths of the declared fields. */
+    public List<String> paths() {
+        return declarations.stream()
+                .filter(declaration -> declaration.type() != null)
+                .map(Declaration::path)
+                .toList();
+    }
+
     /** What {@link #parse} reads. */
     public String text() {
         return text;

@@ -29,6 +29,11 @@ public final class VariantValues {
         return decode(uncached(variant), VariantValues::normalized);
     }
 
+    /** The variant of a value that {@link #decode} has returned. */
+    public static Variant encode(Object value) {
+        return new VariantFiller("", ColumnRules.DEFAULT).fillPresent(value, new ExactValues());
+    }
+
     /** A serialized value retains the objects that are read from it, which would multiply the heap that its row takes. */
     private static VariantValue uncached(Variant variant) {
         return variant.value() instanceof Serialized serialized

@@ -235,7 +235,7 @@ public final class CommitStream {
         TableChange change = prepared.change;
         Transaction transaction = CheckedConflicts.view(table).newTransaction();
         guard.requireValid(() -> prepared.isValid.test(transaction.table()));
-        SnapshotUpdate<?> snapshot = change.applyTo(transaction);
+        SnapshotUpdate<?> snapshot = change.applyTo(transaction, !DraftTable.isOne(table));
         Optional<Claim> claim = change.correction().flatMap(Correction::claim);
         claim.ifPresent(held -> guard.requireAlso(() -> held.isHeld(transaction.table())));
         snapshot.validateWith(guard);

@@ -82,6 +82,10 @@ public final class DraftTable implements TableOperations {
         return new DraftTable(real, metadata, "");
     }
 
+    static boolean isOne(Table table) {
+        return operations(table) instanceof DraftTable;
+    }
+
     static TableOperations operations(Table table) {
         return ((HasTableOperations) table).operations();
     }

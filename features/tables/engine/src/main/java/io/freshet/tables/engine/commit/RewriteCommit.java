@@ -4,6 +4,7 @@ package io.freshet.tables.engine.commit;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnAliases;
+import io.freshet.tables.engine.columns.DroppedColumns;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         if (!hasSameDefinition(table, planned)) {
             return false;
         }
-        DraftTable next = DraftTable.of(table, redefined(base, to.commitId()));
+        DraftTable next = DraftTable.of(table, redefined(table, base, to.commitId()));
         // The counts of earlier snapshots no longer apply to any offset.
         Map<Integer, Correction.Range> ranges = new HashMap<>();
         to.partitions()
@@ -66,7 +67,7 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         }
     }
 
-    private TableMetadata redefined(TableMetadata base, String commitId) {
+    private TableMetadata redefined(Table table, TableMetadata base, String commitId) {
         if (draft.lastColumnId() > Math.max(base.lastColumnId(), draft.schema().highestFieldId())) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
@@ -87,6 +88,9 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         changed.removeAll(DraftTable.NOT_COPIED);
         changed.addAll(ColumnAliases.PROPERTIES);
         changed.forEach(name -> Rewrites.set(next, name, draft.properties().get(name)));
+        next.setProperties(DroppedColumns.afterRewrite(
+                DraftTable.of(table, base).table(), DraftTable.of(table, draft).table()));
+        changed.remove(DroppedColumns.KNOWN_PROPERTY); // a rollback removes it
         Rewrites.record(next, base, commitId, changed);
         return next.build();
     }

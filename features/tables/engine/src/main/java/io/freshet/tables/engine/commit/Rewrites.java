@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.columns.DroppedColumns;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,7 @@ public final class Rewrites {
                 .setCurrentSchema(schemaId)
                 .setDefaultPartitionSpec(entry.specId())
                 .setDefaultSortOrder(entry.sortOrderId());
+        next.removeProperties(Set.of(DroppedColumns.KNOWN_PROPERTY)); // the other schema's columns were not dropped
         entry.properties().forEach((name, value) -> set(next, name, value));
         Entry other = Entry.of(
                 entry.commitId(),

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
+import io.freshet.tables.engine.columns.DroppedColumns;
 import io.freshet.tables.engine.columns.SchemaChange;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
@@ -88,12 +91,20 @@ public record TableChange(
         return new TableChange(Optional.empty(), List.of(), List.of(), files);
     }
 
-    /** Adds all to {@code transaction} but for the snapshot, which is returned and not committed. */
-    SnapshotUpdate<?> applyTo(Transaction transaction) {
+    /**
+     * Adds all to {@code transaction} but for the snapshot, which is returned and not committed.
+     *
+     * @param tracksDrops false for a draft, which replaces columns itself
+     */
+    SnapshotUpdate<?> applyTo(Transaction transaction, boolean tracksDrops) {
         columns.ifPresent(change -> change.applyTo(transaction));
-        if (!effects.properties().isEmpty()) {
+        Map<String, String> properties = new HashMap<>(effects.properties());
+        if (tracksDrops) {
+            properties.putAll(DroppedColumns.changes(transaction.table()));
+        }
+        if (!properties.isEmpty()) {
             UpdateProperties update = transaction.updateProperties();
-            effects.properties().forEach((name, value) -> {
+            properties.forEach((name, value) -> {
                 if (value.isEmpty()) {
                     update.remove(name);
                 } else {

@@ -3,17 +3,20 @@ package io.freshet.tables.engine.formats;
 
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.Columns;
+import io.freshet.tables.engine.columns.FieldPaths;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.columns.Promotions;
 import io.freshet.tables.engine.columns.RecordErrors;
 import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.columns.ValueSchema;
+import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.RowChange;
 import io.freshet.tables.engine.rows.RowKeys;
 import io.freshet.tables.engine.rows.RowLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +61,7 @@ final class KeyedRecords {
     private RowLayout layout;
     private RowKeys keys;
     private RowChange.@Nullable Delete lastMove;
+    private @Nullable String nearestKeys;
 
     /** @param keepsPositions whether rows need their source positions, because offsets do not order them */
     KeyedRecords(GrowingTable table, boolean isDebezium, boolean keepsPositions) {
@@ -187,11 +191,26 @@ final class KeyedRecords {
         return NestedField.from(column).ofType(StructType.of(fields)).build();
     }
 
-    /** INVALID if the record does not fit. */
+    /** The table properties that the records so far have changed. */
+    Map<String, String> properties() {
+        if (nearestKeys == null) {
+            return sources.changes();
+        }
+        Map<String, String> all = new HashMap<>(sources.changes());
+        all.put(KeyColumns.NEAREST_PROPERTY, nearestKeys);
+        return all;
+    }
+
+    /**
+     * INVALID if the record does not fit.
+     *
+     * @param wholeKey with the excluded fields, which can identify the row of a delete
+     */
     ConvertedRecord convert(
             RowLayout current,
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
             @Nullable DecodedValue key,
+            @Nullable DecodedValue wholeKey,
             @Nullable DecodedValue value) {
         List<String> newKeyFields = List.of();
         if (current != layout) {
@@ -205,7 +224,7 @@ final class KeyedRecords {
         ConvertedRecord converted = switch (change.kind()) {
             case NONE -> new ConvertedRecord(record, null, null, "");
             case TRUNCATE -> new ConvertedRecord(record, null, new RowChange.Truncate(origin), "");
-            case DELETE -> new ConvertedRecord(record, null, delete(record, origin, key, fields), "");
+            case DELETE -> new ConvertedRecord(record, null, delete(record, origin, wholeKey, key, fields), "");
             case WRITE -> {
                 Record row = layout.row(record, key == null ? null : key.value(), fields);
                 RowChange write = write(record, origin, row, fields, change);
@@ -237,6 +256,7 @@ final class KeyedRecords {
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
             Origin origin,
             @Nullable DecodedValue key,
+            @Nullable DecodedValue storedKey,
             @Nullable Object fields) {
         if (!keys.exists() && (key != null || fields != null)) {
             requireEmpty(String.join(", ", keys.names()), record);
@@ -248,7 +268,7 @@ final class KeyedRecords {
             return null;
         }
         Object keyFields = fields != null && layout.value().hasColumns() ? keyFieldsOf(fields) : fieldsOfKey(key);
-        Record row = layout.row(record, key == null ? null : key.value(), keyFields);
+        Record row = layout.row(record, storedKey == null ? null : storedKey.value(), keyFields);
         if (isRedundant && keys.keyOf(row) == null) {
             return null;
         }
@@ -401,10 +421,29 @@ final class KeyedRecords {
         requireExact(row);
         List<Object> key = keys.keyOf(row);
         if (key == null) {
+            noteNearestKeys();
             throw RecordErrors.because(
                     "The record does not identify a row: " + String.join(", ", keys.names()) + " must not be null");
         }
         return key;
+    }
+
+    /** A misspelled key column rejects all records, so only their pending columns show the right name. */
+    private void noteNearestKeys() {
+        if (keys.exists()
+                || nearestKeys != null
+                || !KeyColumns.nearest(table.table()).isEmpty()) {
+            return;
+        }
+        Collection<String> fields =
+                FieldPaths.of(layout.schema(), layout.columns().names()).values();
+        nearestKeys = keys.names().stream()
+                .map(name -> layout.isKey(name) || layout.columnOf(name).isPresent()
+                        ? name
+                        : FieldPaths.nearest(name, fields)
+                                .filter(field -> !field.contains(","))
+                                .orElse(name))
+                .collect(Collectors.joining(","));
     }
 
     /** Two different keys could have the same approximation. */

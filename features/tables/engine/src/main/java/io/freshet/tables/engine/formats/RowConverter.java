@@ -15,6 +15,7 @@ import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.rows.WriterMemory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class RowConverter {
     private final GrowingTable table;
     private final Decoders decoders;
     private final Turns turns = new Turns();
+    private final ExcludedFields excluded;
     private RowColumns columns;
     private boolean hasLogged;
     private @Nullable NarrowColumns narrow;
@@ -60,6 +62,7 @@ public final class RowConverter {
         this.table = table;
         this.decoders = decoders;
         columns = new RowColumns(table);
+        excluded = new ExcludedFields(table.table(), columns.layout());
         keyed = KeyColumns.of(table.table()).isPresent() ? new KeyedRecords(table, isDebezium, keepsPositions) : null;
     }
 
@@ -72,7 +75,18 @@ public final class RowConverter {
 
     /** The table properties that the records so far have changed. */
     public Map<String, String> properties() {
-        return keyed == null ? Map.of() : keyed.sources.changes();
+        Map<String, String> found = excluded.properties();
+        Map<String, String> ofKeys = keyed == null ? Map.of() : keyed.properties();
+        if (found.isEmpty()) {
+            return ofKeys;
+        }
+        Map<String, String> all = new HashMap<>(ofKeys);
+        all.putAll(found);
+        return all;
+    }
+
+    public ExcludedFields excluded() {
+        return excluded;
     }
 
     /** Blocks the first record that needs one of these columns replaced, and all later ones. With null, no record is blocked for that. */
@@ -183,6 +197,7 @@ public final class RowConverter {
             } else if (!hasGrown) {
                 return converted;
             }
+            excluded.use(layout());
         }
     }
 
@@ -199,8 +214,11 @@ public final class RowConverter {
             return new ConvertedRecord(draft.record(), null, null, draft.reason());
         }
         try {
-            DecodedValue value = columns.placed(draft.value());
-            return columns.fit(draft.key(), value, layout -> fit(layout, draft, value));
+            DecodedValue key = excluded.key(draft.key());
+            DecodedValue value = excluded.value(draft.value(), columns::placed);
+            ConvertedRecord converted = columns.fit(key, value, layout -> fit(layout, draft, key, value));
+            excluded.removeHeaders(converted.row());
+            return converted;
         } catch (RowColumns.TooNarrow e) {
             widerNumbers = e.numbers;
             return blocked(draft);
@@ -215,10 +233,10 @@ public final class RowConverter {
         return new ConvertedRecord(draft.record(), null, null, "A column needs a wider type first", true);
     }
 
-    private ConvertedRecord fit(RowLayout layout, Draft draft, @Nullable DecodedValue value) {
-        DecodedValue key = draft.key();
+    private ConvertedRecord fit(
+            RowLayout layout, Draft draft, @Nullable DecodedValue key, @Nullable DecodedValue value) {
         if (keyed != null) {
-            return keyed.convert(layout, draft.record(), key, value);
+            return keyed.convert(layout, draft.record(), key, draft.key(), value);
         }
         Record row = layout.row(draft.record(), key == null ? null : key.value(), value == null ? null : value.value());
         return new ConvertedRecord(draft.record(), row, null, "");

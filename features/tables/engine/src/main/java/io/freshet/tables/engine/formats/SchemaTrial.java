@@ -35,8 +35,11 @@ public final class SchemaTrial {
             RowColumns columns = new RowColumns(table, table.timeColumns(), TypeMerge.Mode.TRIAL);
             try {
                 DecodedValue empty = DecodedValue.withSchema(null, type.get());
-                RowLayout layout =
-                        columns.fit(isKey ? empty : null, isKey ? null : columns.placed(empty), wider -> wider);
+                ExcludedFields excluded = new ExcludedFields(table.table(), columns.layout());
+                RowLayout layout = columns.fit(
+                        isKey ? excluded.key(empty) : null,
+                        isKey ? null : excluded.value(empty, columns::placed),
+                        wider -> wider);
                 table.arrangement()
                         .requireApplicable(layout.schema(), layout.columns().names());
                 return Optional.empty();

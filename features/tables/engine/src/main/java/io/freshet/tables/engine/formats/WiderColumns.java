@@ -15,12 +15,14 @@ public final class WiderColumns {
     private final Decoders decoders;
     private final RowColumns present;
     private final RowColumns wider;
+    private final ExcludedFields excluded;
 
     /** @param times the paths of fields that are to be partitioned by time */
     public WiderColumns(GrowingTable table, Set<String> times, Decoders decoders) {
         this.decoders = decoders;
         present = new RowColumns(table, times, TypeMerge.Mode.WRITE);
         wider = new RowColumns(table, times, TypeMerge.Mode.REWRITE);
+        excluded = new ExcludedFields(table.table(), present.layout());
     }
 
     public void add(ConsumerRecord<byte @Nullable [], byte @Nullable []> record) {
@@ -33,9 +35,11 @@ public final class WiderColumns {
         byte[] keyBytes = record.key();
         byte[] valueBytes = record.value();
         try {
-            DecodedValue key = keyBytes == null ? null : decoders.keys().decode(keyBytes, record.headers());
-            DecodedValue value =
-                    valueBytes == null ? null : columns.placed(decoders.values().decode(valueBytes, record.headers()));
+            DecodedValue key =
+                    keyBytes == null ? null : excluded.key(decoders.keys().decode(keyBytes, record.headers()));
+            DecodedValue value = valueBytes == null
+                    ? null
+                    : excluded.value(decoders.values().decode(valueBytes, record.headers()), columns::placed);
             columns.fit(
                     key,
                     value,

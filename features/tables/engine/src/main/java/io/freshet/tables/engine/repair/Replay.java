@@ -63,7 +63,7 @@ public final class Replay {
     /**
      * Replays the letters that {@code filter} means.
      *
-     * @param topic opens the topic, which only an upsert table needs
+     * @param topic opens the topic, which only an upsert table or one with excluded fields needs
      */
     public Done run(DeadLetterFilter filter, Supplier<TopicLog> topic) {
         String commitId = randomness.nextUuid().toString();
@@ -72,22 +72,39 @@ public final class Replay {
                 return repairKeys(filter, log, commitId);
             }
         }
-        return withdraw(filter, commitId, Attempt::replay);
+        List<TopicLog> opened = new ArrayList<>();
+        try {
+            return withdraw(filter, commitId, Attempt::replay, () -> {
+                if (opened.isEmpty()) {
+                    opened.add(topic.get());
+                }
+                return opened.getFirst();
+            });
+        } finally {
+            opened.forEach(TopicLog::close);
+        }
     }
 
     /** Removes dead letters and counts their records as skipped; returns how many. */
     public long discard(DeadLetterFilter filter) {
-        return withdraw(filter, randomness.nextUuid().toString(), Attempt::skip).rows();
+        return withdraw(filter, randomness.nextUuid().toString(), Attempt::skip, () -> {
+                    throw new IllegalStateException("Discarding reads no records");
+                })
+                .rows();
     }
 
-    private Done withdraw(DeadLetterFilter filter, String commitId, BiConsumer<Attempt, DeadLetter> action) {
+    private Done withdraw(
+            DeadLetterFilter filter,
+            String commitId,
+            BiConsumer<Attempt, DeadLetter> action,
+            Supplier<TopicLog> topic) {
         Done last = new Done(0, 0, Map.of());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             if (Correction.isIn(table, commitId)) {
                 return last; // committed despite the response
             }
-            Attempt one = new Attempt(position, commitId + "-" + attempt);
+            Attempt one = new Attempt(position, commitId + "-" + attempt, topic);
             Optional<Table> source = letters.table();
             if (source.isPresent()) {
                 source.get().refresh();
@@ -139,13 +156,15 @@ public final class Replay {
         final TablePosition position;
         final RowBatch batch;
         final Trial trial;
+        final Supplier<TopicLog> topic;
         final Map<RowPlace, DeadLetter> waiting = new HashMap<>();
         final Map<RowPlace, Boolean> taken = new HashMap<>();
         final Recount counts = new Recount();
         final Map<String, Long> stay = new TreeMap<>();
 
-        Attempt(TablePosition position, String filesId) {
+        Attempt(TablePosition position, String filesId, Supplier<TopicLog> topic) {
             this.position = position;
+            this.topic = topic;
             Decoders decoders = Decoders.of(table, settings, () -> true);
             batch = new RowBatch(table, settings, decoders, filesId);
             trial = new Trial(table, settings, decoders);
@@ -167,7 +186,8 @@ public final class Replay {
         }
 
         private void convert() {
-            List<DeadLetter> all = new ArrayList<>(waiting.values());
+            List<DeadLetter> all = LetterRecords.complete(
+                    waiting.values(), this::log, (_, reason) -> stay.merge(reason, 1L, Long::sum));
             waiting.clear();
             int start = 0;
             for (Trial.Part part :
@@ -179,6 +199,12 @@ public final class Replay {
                 }
                 start += part.records().size();
             }
+        }
+
+        private TopicLog log() {
+            TopicLog log = topic.get();
+            corrector.requireSameTopic(log, position);
+            return log;
         }
 
         private void convert(List<DeadLetter> some) {

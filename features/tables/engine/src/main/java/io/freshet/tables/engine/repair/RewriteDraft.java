@@ -7,6 +7,8 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.Columns;
+import io.freshet.tables.engine.columns.DroppedColumns;
+import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.CommitStream;
@@ -22,6 +24,7 @@ import io.freshet.tables.engine.deadletters.DeadLetter;
 import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.deadletters.DeadLetterLayout;
 import io.freshet.tables.engine.deadletters.DeadLetterTable;
+import io.freshet.tables.engine.formats.ExcludedValues;
 import io.freshet.tables.engine.retype.ColumnChange;
 import io.freshet.tables.engine.retype.ColumnSurvey;
 import io.freshet.tables.engine.retype.Retyping;
@@ -132,6 +135,7 @@ final class RewriteDraft {
         retyping = new Retyping(draft, survey, changes, ConfiguredArrangement.of(settings.rows()));
         UpdateProperties properties = draft.table().updateProperties();
         settings.envelopeProperty().forEach(properties::set);
+        DroppedColumns.ofNewRows(real).forEach(properties::set);
         // The draft counts from zero, and the topic may have deleted the event but not all changes that precede it.
         Truncation.of(
                         draft.table(),
@@ -178,10 +182,11 @@ final class RewriteDraft {
     private List<DataFile> copyOldRows(Predicate<RowPlace> isCopied, ObjLongConsumer<Record> listener) {
         List<FileScanTask> tasks =
                 StoredPlaces.files(real.newScan().useSnapshot(Objects.requireNonNull(planned.snapshotId())));
+        ExcludedValues excluded = new ExcludedValues(real, Exclusions.of(draft.table()));
         retyping()
                 .addColumns(reader -> FileRows.read(real, tasks, oldSchema, old -> {
                     if (isCopied.test(RowPlace.of(old))) {
-                        reader.accept(old);
+                        reader.accept(excluded.without(old));
                     }
                 }));
         RowFiles files = newFiles();
@@ -191,7 +196,7 @@ final class RewriteDraft {
             RowPlace place = RowPlace.of(old);
             oldRows.add(place);
             if (isCopied.test(place)) {
-                Record row = retyping().convert(old, shape.schema());
+                Record row = retyping().convert(excluded.without(old), shape.schema());
                 keys.stamp(row);
                 listener.accept(row, files.add(draft.table(), shape, row, 0));
             }

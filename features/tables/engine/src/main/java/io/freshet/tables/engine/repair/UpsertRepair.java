@@ -128,13 +128,19 @@ final class UpsertRepair implements AutoCloseable {
                                 + (long) letter.record().serializedValueSize();
                     }
                     if (some.size() == LETTERS_AT_A_TIME || bytes[0] >= LETTER_BYTES_AT_A_TIME) {
-                        select(some.stream().map(DeadLetter::record).toList());
+                        selectLetters(some);
                         some.clear();
                         bytes[0] = 0;
                     }
                 }));
-        select(some.stream().map(DeadLetter::record).toList());
+        selectLetters(some);
         return starts;
+    }
+
+    private void selectLetters(List<DeadLetter> some) {
+        select(LetterRecords.complete(some, () -> log, counts::selected).stream()
+                .map(DeadLetter::record)
+                .toList());
     }
 
     private void select(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {

@@ -6,6 +6,8 @@ import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnRules;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.DroppedColumns;
+import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.commit.DraftTable;
 import io.freshet.tables.engine.commit.Rewrites;
@@ -69,6 +71,8 @@ public final class ColumnSurvey {
             Map<String, String> properties = new HashMap<>(real.properties());
             properties.putAll(RowLayout.properties(layout.key(), layout.value()));
             properties.keySet().removeAll(ColumnAliases.PROPERTIES);
+            properties.putAll(DroppedColumns.ofNewRows(real));
+            source.excludedFields().ifPresent(paths -> properties.put(Exclusions.PROPERTY, Exclusions.text(paths)));
             properties.keySet().removeAll(TypeMapping.V2.properties().keySet());
             properties.putAll(mapping.properties());
             properties.put(TableProperties.FORMAT_VERSION, FORMAT_VERSION);
@@ -123,7 +127,12 @@ public final class ColumnSurvey {
         if (TypeMapping.of(table) == TypeMapping.V2) {
             GrowingTable declared = new GrowingTable(
                     table,
-                    new ConfiguredArrangement(List.of(), List.of(), settings.columnTypes(), settings.mismatches()));
+                    new ConfiguredArrangement(
+                            List.of(),
+                            List.of(),
+                            settings.columnTypes(),
+                            settings.mismatches(),
+                            settings.excludedFields()));
             survey.wider = new WiderColumns(
                     declared, ConfiguredArrangement.of(settings).timeColumns(), survey.after.decoders());
         }

@@ -14,6 +14,15 @@ import org.apache.iceberg.Table;
 public record KeyColumns(List<String> names) {
     static final String PROPERTY = "freshet.key-columns";
 
+    /** For each key column, its own name, or the nearest one in the first record that lacked it. */
+    public static final String NEAREST_PROPERTY = "freshet.nearest-key-columns";
+
+    /** See {@link #NEAREST_PROPERTY}; empty if no record has lacked a key column. */
+    public static List<String> nearest(Table table) {
+        String names = table.properties().getOrDefault(NEAREST_PROPERTY, "");
+        return names.isEmpty() ? List.of() : Arrays.asList(names.split(","));
+    }
+
     public static KeyColumns of(Table table) {
         String names = table.properties().getOrDefault(PROPERTY, "");
         return new KeyColumns(names.isEmpty() ? List.of() : Arrays.asList(names.split(",")));

@@ -41,6 +41,7 @@ final class LocalWriter implements TableWriter {
     private final KeyIndexes indexes;
     private final CpuGovernor governor;
     private final RoundPacing pacing;
+    private final UnknownFieldLog unknownFields = new UnknownFieldLog();
 
     LocalWriter(TableHost host, HostWarehouse tables) {
         this.host = host;
@@ -88,7 +89,10 @@ final class LocalWriter implements TableWriter {
                 .creatingTablesWhile(
                         () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
         withLog(topic, log -> {
-            Tables.publish(creating, log, settings(topic), new PublisherParts(writers, indexes), isStopped, listener);
+            PublishSettings settings = settings(topic);
+            Table table =
+                    Tables.publish(creating, log, settings, new PublisherParts(writers, indexes), isStopped, listener);
+            unknownFields.log(topic, table, settings.rows());
             return true;
         });
     }

@@ -19,6 +19,7 @@ import io.freshet.tables.engine.retype.MismatchAdvice;
 import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.shape.UnknownFields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,13 +93,16 @@ final class TableQueries {
                                 : Stream.empty(),
                         table.flatMap(found -> MismatchAdvice.of(found, rows, command)).stream())
                 .collect(Collectors.joining(". "));
+        String reason = table.flatMap(found -> UnknownFields.of(found, rows))
+                .map(unknown -> unknown + "." + (incomplete.isEmpty() ? "" : " " + incomplete))
+                .orElse(incomplete);
         return new TableState(
                 topic.topic(),
                 name.toString(),
                 table.map(Table::location).orElse(""),
                 !incomplete.isEmpty() ? "incomplete" : head.isPresent() ? "published" : "new",
-                Stream.of(incomplete, table.map(Erasure::obstacle).orElse(""))
-                        .filter(reason -> !reason.isEmpty())
+                Stream.of(reason, table.map(Erasure::obstacle).orElse(""))
+                        .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining(". ")),
                 head.map(TableQueries::rows).orElse(0L),
                 table.map(Table::currentSnapshot).map(Snapshot::timestampMillis).orElse(0L),

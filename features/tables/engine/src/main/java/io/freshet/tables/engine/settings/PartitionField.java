@@ -46,6 +46,13 @@ public record PartitionField(Transform transform, String column, int width) {
         return List.copyOf(fields);
     }
 
+    /** The fields of a setting, which has none if it is {@code none}. */
+    public static List<PartitionField> requested(List<PartitionField> setting) {
+        return setting.equals(List.of(new PartitionField(Transform.identity, RowSettings.NONE, 0)))
+                ? List.of()
+                : setting;
+    }
+
     private static PartitionField parse(String part, SettingText setting) {
         if (!part.isEmpty() && part.indexOf('(') < 0 && part.indexOf(')') < 0) {
             return new PartitionField(Transform.identity, part, 0);

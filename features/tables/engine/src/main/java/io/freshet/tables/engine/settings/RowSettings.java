@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.schemas.api.RegistryTransport;
 import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.index.DeleteMode;
@@ -28,7 +29,7 @@ import org.apache.iceberg.types.Type.TypeID;
  * @param deletes for an upsert table; if empty, the table's setting is used
  * @param columnTypes are merged into those of the table; see {@link #declarations}
  * @param mismatches if empty, the table's setting is used
- * @param excludedFields the paths of the fields that are never written
+ * @param excludedFields the paths of the fields that are never written; if empty, the table's setting is used
  * @param rowRetention the age at which rows expire; if empty, they are kept
  * @param lag the target for the maximum time until new records are visible
  */
@@ -43,7 +44,7 @@ public record RowSettings(
         List<SortField> sortBy,
         Optional<DeclaredTypes> columnTypes,
         Optional<MismatchPolicy> mismatches,
-        List<String> excludedFields,
+        Optional<List<String>> excludedFields,
         Optional<Duration> rowRetention,
         BadRecords badRecords,
         RegistrySettings registry,
@@ -59,13 +60,16 @@ public record RowSettings(
     public static final String SORT_BY = "table.sort.by";
     public static final String COLUMN_TYPES = DeclaredTypes.SETTING;
     public static final String MISMATCHES = MismatchPolicy.SETTING;
-    public static final String EXCLUDE_FIELDS = "table.exclude.fields";
+    public static final String EXCLUDE_FIELDS = Exclusions.SETTING;
     public static final String ROW_RETENTION_MS = "table.row.retention.ms";
     public static final String ERRORS = "table.errors";
     public static final String REGISTRY = "table.schema.registry";
     public static final String SUBJECT = "table.schema.subject";
     public static final String FORMAT_VERSION = "table.format.version";
     public static final String LAG_MS = "table.lag.ms";
+
+    /** The value that removes the partitioning, the sort order or the exclusions, which a table keeps if their setting is deleted. */
+    public static final String NONE = "none";
 
     /** The names that {@link #of} reads. */
     public static final List<String> NAMES = List.of(
@@ -108,7 +112,7 @@ public record RowSettings(
                 read.get(SORT_BY, SortField::parseAll).orElse(List.of()),
                 read.get(COLUMN_TYPES, RowSettings::types),
                 read.get(MISMATCHES, text -> text.oneOf(MismatchPolicy.class)),
-                read.get(EXCLUDE_FIELDS, RowSettings::columns).orElse(List.of()),
+                read.get(EXCLUDE_FIELDS, ExcludedPaths::parse),
                 read.get(ROW_RETENTION_MS, text -> text.number(-1, Long.MAX_VALUE))
                         .filter(ms -> ms >= 0)
                         .map(Duration::ofMillis),
@@ -118,6 +122,7 @@ public record RowSettings(
                 read.get(LAG_MS, text -> Duration.ofMillis(text.number(0, MAX_LAG_MS)))
                         .orElse(DEFAULT_LAG));
         all.requireFitting();
+        ExcludedPaths.requireUnneeded(all);
         return all;
     }
 

@@ -11,6 +11,11 @@ import java.util.regex.Pattern;
 public record SortField(String column, boolean isDescending) {
     private static final Pattern FIELD = Pattern.compile("(.+?)(?:\\s+(asc|desc))?", Pattern.CASE_INSENSITIVE);
 
+    /** The fields of a setting, which has none if it is {@code none}. */
+    public static List<SortField> requested(List<SortField> setting) {
+        return setting.equals(List.of(new SortField(RowSettings.NONE, false))) ? List.of() : setting;
+    }
+
     /** Parses {@code column, column desc}. */
     static List<SortField> parseAll(SettingText setting) {
         List<SortField> fields = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.settings.PartitionField;
 import io.freshet.tables.engine.settings.PartitionField.Transform;
@@ -37,13 +38,18 @@ public record ConfiguredArrangement(
         List<PartitionField> partitionBy,
         List<SortField> sortBy,
         Optional<DeclaredTypes> types,
-        Optional<MismatchPolicy> mismatches)
+        Optional<MismatchPolicy> mismatches,
+        Optional<List<String>> excluded)
         implements Arrangement {
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredArrangement.class);
 
     public static Arrangement of(RowSettings settings) {
         return new ConfiguredArrangement(
-                settings.partitionBy(), settings.sortBy(), settings.columnTypes(), settings.mismatches());
+                settings.partitionBy(),
+                settings.sortBy(),
+                settings.columnTypes(),
+                settings.mismatches(),
+                settings.excludedFields());
     }
 
     @Override
@@ -56,7 +62,7 @@ public record ConfiguredArrangement(
 
     @Override
     public boolean isIn(Table table) {
-        return hasTypes(table) && hasPolicy(table) && isPartitioned(table) && isSorted(table);
+        return hasTypes(table) && hasPolicy(table) && hasExclusions(table) && isPartitioned(table) && isSorted(table);
     }
 
     private boolean hasTypes(Table table) {
@@ -74,6 +80,10 @@ public record ConfiguredArrangement(
 
     private boolean hasPolicy(Table table) {
         return mismatchPolicy(table) == MismatchPolicy.of(table);
+    }
+
+    private boolean hasExclusions(Table table) {
+        return excluded.isEmpty() || excluded.get().equals(Exclusions.of(table));
     }
 
     private boolean isPartitioned(Table table) {
@@ -125,6 +135,12 @@ public record ConfiguredArrangement(
                     .set(MismatchPolicy.PROPERTY, mismatches.orElseThrow().name())
                     .commit();
         }
+        if (!hasExclusions(table)) {
+            transaction
+                    .updateProperties()
+                    .set(Exclusions.PROPERTY, Exclusions.text(excluded.orElseThrow()))
+                    .commit();
+        }
         if (!isPartitioned(table)) {
             partition(transaction);
         }
@@ -170,7 +186,7 @@ public record ConfiguredArrangement(
     }
 
     /** The name of the column of a field; empty if it has none yet. */
-    private static Optional<String> column(String path, Schema schema, ColumnAliases names) {
+    static Optional<String> column(String path, Schema schema, ColumnAliases names) {
         return names.find(schema.asStruct(), path)
                 .map(columns -> columns.stream().map(NestedField::name).collect(Collectors.joining(".")))
                 .or(() -> schema.findField(path) == null ? Optional.empty() : Optional.of(path));
@@ -179,7 +195,7 @@ public record ConfiguredArrangement(
     /** The partition fields whose columns exist, with the names of these columns. */
     private List<PartitionField> present(Schema schema, ColumnAliases names) {
         List<PartitionField> fields = new ArrayList<>();
-        for (PartitionField field : partitionBy) {
+        for (PartitionField field : PartitionField.requested(partitionBy)) {
             column(field.column(), schema, names)
                     .ifPresent(column -> fields.add(new PartitionField(field.transform(), column, field.width())));
         }
@@ -238,7 +254,7 @@ public record ConfiguredArrangement(
     }
 
     private void sort(SortOrderBuilder<?> order, Schema schema, ColumnAliases names) {
-        for (SortField field : sortBy) {
+        for (SortField field : SortField.requested(sortBy)) {
             column(field.column(), schema, names).ifPresent(column -> {
                 if (field.isDescending()) {
                     order.desc(column);

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.verify;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.TableRange;
+import io.freshet.tables.engine.columns.DroppedColumns;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.PartitionProgress;
@@ -181,7 +182,8 @@ public final class TableCheck {
         } else if (rows.count() != progress.rows()) {
             findings.add(
                     where + "the commits added " + progress.rows() + " rows, but the table contains " + rows.count());
-        } else if (rows.digest() != progress.digest()) {
+        } else if (rows.digest() != progress.digest()
+                && !DroppedColumns.of(table).isInDigests()) {
             findings.add(where + "the row count is correct, but the rows differ from those that were published");
         }
         if (!rows.isWithin(progress.start(), progress.next())) {
