@@ -119,7 +119,7 @@ class TableVariantsST {
             checkWholeValues();
             checkFields();
             checkTypesOfAvro();
-            checkShreddedFiles();
+            checkFilesOfSpark();
         }
     }
 
@@ -172,22 +172,20 @@ class TableVariantsST {
                 .contains("at: TIMESTAMP,", "bytes: BINARY", "day: DATE", "local: TIMESTAMP_NTZ", "rate: DECIMAL");
     }
 
-    /** Shredding moves the fields of variants to Parquet columns of their own. */
-    private void checkShreddedFiles() throws Exception {
+    private void checkFilesOfSpark() throws Exception {
         List<String> values =
                 List.of("{'a':1,'b':{'c':[1.5]}}", "{'a':70000,'b':{'c':[]}}", "{'a':'x','d':null}", "[2]");
-        publish("shredded", Map.of("table.column.types", "*:variant"), encoded(values.stream()));
-        spark.sql("alter table freshet.topics.shredded set tblproperties ('write.parquet.shred-variants' = 'true')");
+        publish("compacted", Map.of("table.column.types", "*:variant"), encoded(values.stream()));
         assertThat(
                         spark.sql(
-                                "call freshet.system.rewrite_data_files(table => 'topics.shredded', options => map('rewrite-all', 'true'))"))
+                                "call freshet.system.rewrite_data_files(table => 'topics.compacted', options => map('rewrite-all', 'true'))"))
                 .singleElement()
                 .asString()
                 .contains("\"added_data_files_count\":1");
 
-        assertValues("shredded", "value", values);
-        run("table", "verify", "--topic", "shredded", "--bootstrap-server", cluster.bootstrap());
-        assertThat(run("query", "select value::json as v from topics.shredded"))
+        assertValues("compacted", "value", values);
+        run("table", "verify", "--topic", "compacted", "--bootstrap-server", cluster.bootstrap());
+        assertThat(run("query", "select value::json as v from topics.compacted"))
                 .contains(values.stream().map(TableVariantsST::json).toList());
     }
 

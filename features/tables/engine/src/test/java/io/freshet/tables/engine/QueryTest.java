@@ -24,6 +24,7 @@ import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.store.StoreFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -42,14 +43,20 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.IcebergGenerics;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.data.parquet.GenericParquetWriter;
 import org.apache.iceberg.deletes.PositionDelete;
 import org.apache.iceberg.deletes.PositionDeleteWriter;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.io.FileAppender;
 import org.apache.iceberg.mapping.MappingUtil;
 import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.parquet.Parquet;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.MessageTypeParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +72,7 @@ class QueryTest {
     private Warehouse warehouse;
     private Connection duck;
     private long maxCopyBytes;
+    private boolean asJson;
 
     @BeforeEach
     void open() throws SQLException {
@@ -85,7 +93,7 @@ class QueryTest {
                 warehouse,
                 duck,
                 new SqlSession.Settings(Files.createTempDirectory(directory, "query"), maxCopyBytes, moment));
-        session.query(sql, Long.MAX_VALUE, false, new QueryRows() {
+        session.query(sql, Long.MAX_VALUE, asJson, new QueryRows() {
             @Override
             public void begin(List<Column> columns) {}
 
@@ -115,6 +123,45 @@ class QueryTest {
         assertThat(query("""
                 select v::json, v.b::double + 1, s.w, "all"[2]::json, "by"['x']::json from orders order by _kafka.offset"""))
                 .containsExactly("null|null|null|null|null", "{\"a\":[1,\"ü\",null],\"b\":2.5}|3.5|true|{}|[2]");
+        asJson = true;
+        assertThat(query("select v, s, \"all\", \"by\" from orders where v is not null"))
+                .containsExactly("{\"a\":[1,\"ü\",null],\"b\":2.5}|{\"n\":null,\"w\":true}|[1,{}]|{\"x\":[2]}");
+    }
+
+    /** Shredding moves the fields of variants to Parquet columns of their own. */
+    @Test
+    void variantsThatAnotherEngineHasShreddedKeepTheirValuesAndDigests() throws IOException {
+        orders.settings.putAll(Map.of("table.format.version", "3", "table.column.types", "*:variant"));
+        List<String> values = List.of("{\"a\":\"x\",\"b\":[1.5]}", "{\"a\":7}", "{}", "[2]");
+        values.forEach(value -> orders.topic.add(0, "k", value));
+        orders.publish(warehouse);
+        Table table = orders.table(warehouse);
+        MessageType typed = MessageTypeParser.parseMessageType("""
+                message m { optional group typed_value {
+                  required group a { optional binary value; optional binary typed_value (STRING); } } }""");
+        Path file = directory.resolve("shredded.parquet");
+        FileAppender<Record> shredded = Parquet.write(org.apache.iceberg.Files.localOutput(file.toFile()))
+                .schema(table.schema())
+                .variantShreddingFunc((_, _) -> typed.getType(0))
+                .createWriterFunc(GenericParquetWriter::create)
+                .build();
+        try (shredded;
+                CloseableIterable<Record> rows = IcebergGenerics.read(table).build()) {
+            shredded.addAll(rows);
+        }
+        table.newRewrite()
+                .deleteFile(table.newScan().planFiles().iterator().next().file())
+                .addFile(DataFiles.builder(table.spec())
+                        .withPath(file.toString())
+                        .withFileSizeInBytes(shredded.length())
+                        .withMetrics(shredded.metrics())
+                        .build())
+                .commit();
+
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).contains("typed_value");
+        assertThat(query("select value::json from orders order by _kafka.offset"))
+                .isEqualTo(values);
+        assertThat(orders.check(warehouse).findings()).isEmpty();
     }
 
     @Test
