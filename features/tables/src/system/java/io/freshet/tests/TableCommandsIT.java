@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -42,10 +43,14 @@ class TableCommandsIT {
     }
 
     private void start(boolean hasWriterProcess) throws Exception {
+        start(hasWriterProcess, Map.of());
+    }
+
+    private void start(boolean hasWriterProcess, Map<String, String> settings) throws Exception {
         startServer(hasWriterProcess);
-        new Clients(server.bootstrap())
-                .createTopic(
-                        TOPIC, 1, Map.of("table.enable", "true", "table.value.format", "json", "table.lag.ms", "500"));
+        Map<String, String> all = new HashMap<>(settings);
+        all.putAll(Map.of("table.enable", "true", "table.value.format", "json", "table.lag.ms", "500"));
+        new Clients(server.bootstrap()).createTopic(TOPIC, 1, all);
     }
 
     @AfterEach
@@ -97,13 +102,39 @@ class TableCommandsIT {
     }
 
     @Test
+    void valuesThatDoNotFitAreReportedUntilTheCommandOfTheStatusHasRun() throws Exception {
+        start(false, Map.of("table.column.types", "id:int"));
+        write("{\"id\": 1, \"price\": 5, \"title\": \"Up\"}");
+        awaitIntact("1 rows");
+        write("{\"id\": 2, \"price\": 5.5, \"title\": 1776}");
+        awaitIntact("2 rows + 0 replaced + 0 dead letters");
+        assertThat(run("info"))
+                .contains(
+                        " incomplete ",
+                        "values of title do not fit",
+                        "table rewrite --topic orders --column-types 'title:string'");
+
+        assertThat(run("rewrite", "--column-types", "title:string")).contains("Rewrote topics.orders: 2 rows");
+        write("{\"id\": 3, \"title\": 300}");
+
+        awaitIntact("3 rows + 0 replaced + 0 dead letters");
+        assertThat(run("info")).contains(" published ");
+        assertThat(server.text("/api/tables/orders/rows")).contains("1776", "300", "5.5");
+    }
+
+    @Test
     void deadLettersAreReportedAcrossARestartUntilTheyAreReplayed() throws Exception {
-        start(false);
+        start(false, Map.of("table.json.mismatches", "reject"));
         write("{\"id\": 1}", "{\"id\": \"2\"}");
         awaitDeadLetters(1);
         server.close();
         startServer(false);
-        assertThat(run("info")).contains(" incomplete ", "1 record is a dead letter", "table rewrite --topic orders");
+        assertThat(run("info"))
+                .contains(
+                        " incomplete ",
+                        "1 record is a dead letter",
+                        "table rewrite --topic orders",
+                        "table.json.mismatches=keep");
         awaitDeadLetters(1);
 
         try (Admin admin = new Clients(server.bootstrap()).admin()) {
