@@ -36,7 +36,7 @@ public final class WithheldRecords {
 
     /** The JSON parser quotes the text at which it fails. */
     public static String reason(String reason) {
-        return reason.replaceFirst("(?s)token '.*'", "token");
+        return reason.replaceFirst("token '[^']*'", "token");
     }
 
     public static boolean isOne(ConsumerRecord<byte @Nullable [], byte @Nullable []> record) {

@@ -28,7 +28,7 @@ public final class UnknownFields {
     private final Table table;
     private final ColumnAliases names;
 
-    /** The paths of the fields that have columns. */
+    /** The paths of the fields that have columns, and of those that are known to be excluded. */
     private final Set<String> fields;
 
     private final List<String> findings = new ArrayList<>();
@@ -97,6 +97,7 @@ public final class UnknownFields {
                         .filter(path -> !hasColumn(path)));
         Set<String> removed = new TreeSet<>(DroppedColumns.of(table).fields().keySet());
         removed.addAll(Exclusions.found(table));
+        fields.addAll(removed);
         Predicate<String> isUnknown = path ->
                 !fields.contains(path) && removed.stream().noneMatch(parent -> FieldPaths.isWithin(path, parent));
         report(
