@@ -4,6 +4,7 @@ package io.freshet.tables.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.tables.engine.deadletters.DeadLetterFilter;
 import io.freshet.tables.engine.repair.LogPoint;
 import io.freshet.tables.engine.rows.OffsetRuns;
 import io.freshet.tables.engine.rows.RowPlace;
@@ -149,6 +150,24 @@ class ErasedRowsTest extends RemovalFixture {
         assertThat(findings()).singleElement().asString().contains("the rows differ from those that were published");
         assertThat(backfill(false).stay().values()).containsExactly(2L);
         assertThat(rows()).containsExactly("a0", "c2");
+    }
+
+    @Test
+    void aTombstoneStillSupersedesADeadLetter() {
+        orders.settings.put("table.mode", "upsert");
+        orders.table(warehouse).updateSchema().addColumn("x", Types.LongType.get()).commit();
+        add(NOW_MS, "a", 0);
+        orders.topic.add(0, NOW_MS, "b", "{\"n\":1,\"x\":true}", Map.of());
+        orders.topic.add(0, NOW_MS, "b", null, Map.of());
+        addInvalid(NOW_MS);
+        publish();
+        erase(letterTable(), place -> place.offset() == 3, "copy and expire");
+        table().updateSchema().renameColumn("x", "y").commit();
+        table().updateSchema().addColumn("x", Types.BooleanType.get()).commit();
+
+        assertThat(repair().replay().run(DeadLetterFilter.ALL, orders.topic::open).superseded()).isOne();
+
+        assertThat(rows()).containsExactly("a0");
     }
 
     @Test

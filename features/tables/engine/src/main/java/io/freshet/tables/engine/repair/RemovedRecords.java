@@ -61,7 +61,9 @@ public final class RemovedRecords {
         if (offset >= next(partition)) {
             return withheld.contains(partition, offset);
         }
-        return (erasures.letters().contains(partition, offset) && isAbsent(partition, offset))
+        // The ranges may be too wide, and a tombstone keeps an earlier dead letter from restoring its key.
+        boolean isNeeded = isUpsert && record.value() == null;
+        return (!isNeeded && erasures.letters().contains(partition, offset) && isAbsent(partition, offset))
                 || (!isUpsert && wasRow(partition, offset, record.timestamp()));
     }
 
@@ -75,11 +77,13 @@ public final class RemovedRecords {
                 && isAbsent(partition, offset);
     }
 
-    /** Whether a record of an upsert table may be a version of a removed row. */
-    boolean mayBeOfRow(ConsumerRecord<?, ?> record) {
-        return (erasures.hasExpired(record.timestamp())
-                        || record.offset() < erasures.rows().end(record.partition()))
-                && isAbsent(record.partition(), record.offset());
+    /** Whether a record of an upsert table must not become a dead letter, because it may be a removed one, or a version of a removed row. */
+    boolean mayHaveBeenRemoved(ConsumerRecord<?, ?> record) {
+        int partition = record.partition();
+        boolean isCovered = erasures.hasExpired(record.timestamp())
+                || record.offset() < erasures.rows().end(partition)
+                || erasures.letters().contains(partition, record.offset());
+        return isCovered && isAbsent(partition, record.offset());
     }
 
     /** Whether the record was published, and is neither a row nor a dead letter. */

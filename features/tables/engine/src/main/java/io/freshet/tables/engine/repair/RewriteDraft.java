@@ -374,7 +374,7 @@ final class RewriteDraft {
 
     void readLetters(Consumer<DeadLetter> reader) {
         DeadLetterFilter.ALL.read(letters.table(), reached.topic(), letter -> {
-            if (!isUpsert || !removed.mayBeOfRow(letter.record())) {
+            if (!isUpsert || !removed.mayHaveBeenRemoved(letter.record())) {
                 reader.accept(letter);
             }
         });

@@ -126,7 +126,7 @@ final class WithheldRecords {
         if (converted.change() instanceof RowChange.Write write) {
             hasKeyChanges |= write.oldKey() != null;
             keys.add(KeyGroups.Entry.of(write.key(), write.unchanged() == null ? ROW : UPDATE, write.origin()));
-        } else if (!converted.isFitting() && removed.mayBeOfRow(converted.record())) {
+        } else if (!converted.isFitting() && removed.mayHaveBeenRemoved(converted.record())) {
             found.add(KeyHistory.place(converted.record()));
         }
     }
