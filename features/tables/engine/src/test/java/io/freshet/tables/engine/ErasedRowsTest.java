@@ -74,6 +74,7 @@ class ErasedRowsTest extends RemovalFixture {
         publish(mode);
         List<String> all = rows();
         erase(table(), ErasedRowsTest::isOfB, "copy");
+        erase(letterTable(), _ -> true, "copy");
         seek("earliest");
 
         backfill(true);
@@ -155,7 +156,10 @@ class ErasedRowsTest extends RemovalFixture {
     @Test
     void aTombstoneStillSupersedesADeadLetter() {
         orders.settings.put("table.mode", "upsert");
-        orders.table(warehouse).updateSchema().addColumn("x", Types.LongType.get()).commit();
+        orders.table(warehouse)
+                .updateSchema()
+                .addColumn("x", Types.LongType.get())
+                .commit();
         add(NOW_MS, "a", 0);
         orders.topic.add(0, NOW_MS, "b", "{\"n\":1,\"x\":true}", Map.of());
         orders.topic.add(0, NOW_MS, "b", null, Map.of());
@@ -165,7 +169,10 @@ class ErasedRowsTest extends RemovalFixture {
         table().updateSchema().renameColumn("x", "y").commit();
         table().updateSchema().addColumn("x", Types.BooleanType.get()).commit();
 
-        assertThat(repair().replay().run(DeadLetterFilter.ALL, orders.topic::open).superseded()).isOne();
+        assertThat(repair().replay()
+                        .run(DeadLetterFilter.ALL, orders.topic::open)
+                        .superseded())
+                .isOne();
 
         assertThat(rows()).containsExactly("a0");
     }

@@ -192,8 +192,9 @@ public final class Round {
         if (blocker != null) {
             unread.putIfAbsent(record.partition(), record.offset());
         } else if (withheld.contains(record.partition(), record.offset())) {
-            count.rows += isUpsert ? 1 : 0; // like a replaced row
-            count.skipped += isUpsert ? 0 : 1;
+            boolean isReplaced = isUpsert && converted.isFitting();
+            count.rows += isReplaced ? 1 : 0;
+            count.skipped += isReplaced ? 0 : 1;
         } else if (skipsTombstones && converted.record().value() == null) {
             count.skipped++;
         } else if (converted.isFitting()) {
