@@ -155,7 +155,7 @@ class ErasedRowsTest extends RemovalFixture {
 
     @Test
     void aTombstoneStillSupersedesADeadLetter() {
-        orders.settings.put("table.mode", "upsert");
+        orders.settings.putAll(Map.of("table.mode", "upsert", "table.json.mismatches", "reject"));
         orders.table(warehouse)
                 .updateSchema()
                 .addColumn("x", Types.LongType.get())
