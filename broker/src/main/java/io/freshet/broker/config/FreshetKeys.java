@@ -131,7 +131,8 @@ public final class FreshetKeys {
                     atLeast(10_000),
                     LOW,
                     "The time, in milliseconds, within which objects that contain removed records are rewritten without"
-                            + " them. It starts when the removal can no longer be undone. A shorter time causes more rewrites.")
+                            + " them. It starts when the removal can no longer be undone. A shorter time causes more rewrites."
+                            + " It also applies to the rows that are deleted from tables.")
             .define(
                     STORAGE_AUDIT_REQUESTS_PER_SECOND,
                     DOUBLE,
