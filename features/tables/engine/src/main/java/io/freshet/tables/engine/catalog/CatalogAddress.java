@@ -32,6 +32,8 @@ public record CatalogAddress(String node, Map<String, String> headers, Map<Strin
     Map<String, String> properties() {
         Map<String, String> properties = new HashMap<>(tls);
         properties.put("uri", (node.contains("://") ? node : "http://" + node) + "/iceberg");
+        // Reports are sent in the background, and one that outlasts its command is logged with a stack trace.
+        properties.put("rest-metrics-reporting-enabled", "false");
         if (!tls.isEmpty()) {
             properties.put("rest.client.tls.configurer-impl", CatalogTls.class.getName());
         }

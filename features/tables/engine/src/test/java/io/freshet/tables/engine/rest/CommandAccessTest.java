@@ -21,7 +21,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.metrics.LoggingMetricsReporter;
 import org.apache.iceberg.rest.credentials.ImmutableCredential;
 import org.apache.iceberg.rest.requests.ImmutableRemoteSignRequest;
 import org.apache.iceberg.rest.requests.RemoteSignRequest;
@@ -62,6 +64,16 @@ class CommandAccessTest {
             assertThat(load(broker, USER, "freshet")).doesNotContain("vended-");
             server.permissions = USER;
             assertThat(command.open(NAME).io().properties()).doesNotContainKey("s3.session-token");
+        }
+    }
+
+    @Test
+    void aCommandSendsNoMetricsReports() throws IOException {
+        try (ExternalRestServer external = external();
+                Warehouse broker = broker(external);
+                TestRestServer server = TestRestServer.forwarding(store, broker, ORDERS);
+                Warehouse command = command(server)) {
+            assertThat(((BaseTable) command.open(NAME)).reporter()).isInstanceOf(LoggingMetricsReporter.class);
         }
     }
 
