@@ -198,6 +198,16 @@ class RepairWithoutHistoryTest {
         assertRows(1);
     }
 
+    @Test
+    void aTableStartsOverAfterAConcurrentCommitWithoutRecords() throws IOException {
+        publishOne();
+        Runnable overtake = () -> orders.table(warehouse).newAppend().commit();
+        server.beforeCorrection.set(overtake);
+        repair().seek().startOver(orders.topic.open(), LogPoint.parse("latest"), false);
+        assertThat(server.beforeCorrection).doesNotHaveValue(overtake);
+        assertRows(0);
+    }
+
     private void onceBefore(Predicate<Snapshot> isMeant, Runnable action) {
         server.beforeSnapshot = snapshot -> {
             if (isMeant.test(snapshot)) {

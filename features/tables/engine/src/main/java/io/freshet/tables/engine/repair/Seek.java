@@ -192,15 +192,6 @@ public final class Seek {
         setProperties(withholding(log, position, steps));
         Claim claim = Claim.take(table, randomness.nextUuid().toString());
         try {
-            TablePosition claimed = corrector.begin(); // the claim has added a snapshot
-            if (!claimed.head().orElseThrow().commitId().equals(head.commitId())) {
-                throw busy();
-            }
-            TableMetadata planned = TopicBinding.metadata(table);
-            TableMetadata empty = TableMetadata.buildFrom(planned)
-                    .removeProperties(Set.of(Truncation.PROPERTY))
-                    .setProperties(Map.of(SourceTables.PROPERTY, "{}"))
-                    .build();
             StreamHead to = new StreamHead(
                     head.topic(),
                     head.topicId(),
@@ -210,15 +201,31 @@ public final class Seek {
                     after,
                     Optional.empty(),
                     withdraw(place -> true, claim.id()));
-            // As a rewrite, because its rollback restores the properties.
-            if (!new RewriteCommit(planned, empty, List.of(), Optional.of(claim)).commit(table, claimed, to)) {
-                throw busy();
+            // The claim has added a snapshot, and even an idle publisher then adds one with its offsets.
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                TablePosition claimed = corrector.begin();
+                if (!claimed.head().orElseThrow().commitId().equals(head.commitId())) {
+                    break;
+                }
+                if (clearing(claim).commit(table, claimed, to)) {
+                    corrector.settleSoon(new TablePosition(Optional.of(to), null));
+                    return steps;
+                }
             }
-            corrector.settleSoon(new TablePosition(Optional.of(to), null));
-            return steps;
+            throw busy();
         } finally {
             LeftoverFiles.clear(table, letters.table(), claim);
         }
+    }
+
+    /** Removes all rows as a rewrite, because its rollback restores the properties. */
+    private RewriteCommit clearing(Claim claim) {
+        TableMetadata planned = TopicBinding.metadata(table);
+        TableMetadata empty = TableMetadata.buildFrom(planned)
+                .removeProperties(Set.of(Truncation.PROPERTY))
+                .setProperties(Map.of(SourceTables.PROPERTY, "{}"))
+                .build();
+        return new RewriteCommit(planned, empty, List.of(), Optional.of(claim));
     }
 
     /** The change of the properties that keeps publishers from restoring removed rows. */
