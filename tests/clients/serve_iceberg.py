@@ -9,11 +9,24 @@ import sys
 import traceback
 from datetime import datetime, timezone
 
+import pyarrow
 from pyiceberg.catalog import load_catalog
 from pyiceberg.exceptions import CommitFailedException, NoSuchTableError
 from pyiceberg.expressions import EqualTo
+from pyiceberg.io.pyarrow import ArrowProjectionVisitor
 
 ATTEMPTS = 10
+
+
+def list_with_nulls(visitor, list_type, lists, values, project=ArrowProjectionVisitor.list):
+    """PyIceberg 0.11.1 reads a null list of structs as empty, so its deletes would change the remaining rows."""
+    projected = project(visitor, list_type, lists, values)
+    if projected is None or projected.null_count == lists.null_count:
+        return projected
+    return projected.take(pyarrow.array([i if one.is_valid else None for i, one in enumerate(lists)], pyarrow.int64()))
+
+
+ArrowProjectionVisitor.list = list_with_nulls
 
 
 def read(table):

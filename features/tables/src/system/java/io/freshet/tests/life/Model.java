@@ -60,6 +60,14 @@ final class Model {
         return record.place().offset() >= startOffset(record.place().partition());
     }
 
+    /** Whether the last record of each partition is in the topic, and within the table's offsets. */
+    boolean coversTheEndOfEachPartition() {
+        return records.stream()
+                .filter(record -> record.place().offset() + 1
+                        == endOffsets.getOrDefault(record.place().partition(), 0L))
+                .allMatch(record -> isInTopic(record) && fates.get(record.id()) != Fate.OUTSIDE);
+    }
+
     /** Whether the topic has this record and all later ones. */
     boolean hasRecordsFrom(int id) {
         return records.stream().skip(id).allMatch(this::isInTopic);

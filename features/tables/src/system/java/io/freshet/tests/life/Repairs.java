@@ -38,8 +38,14 @@ final class Repairs {
         life.rules.settle();
     }
 
+    /** The command rejects a range that has no published record left in the topic. */
     void backfill() throws Exception {
         String from = life.random.nextBoolean() ? "earliest" : somePlace();
+        if (!life.model.coversTheEndOfEachPartition()) {
+            life.traffic.send();
+            life.table.awaitPublished();
+            from = "earliest";
+        }
         sometimesSend();
         boolean hasSkippedInvalid = life.model.with(Model.Fate.SKIPPED).stream().anyMatch(record -> !record.isValid());
         JsonNode ranges = life.table

@@ -54,7 +54,7 @@ final class RowCheck {
 
     private void check(Cell cell) {
         String field = cell.field().path();
-        boolean isWritten = exact.containsKey(cell.path()) || !isNull(cell);
+        boolean isWritten = exact.containsKey(cell.path()) || !Json.isAbsent(cell.actual());
         if (Json.isAbsent(cell.expected()) || rules.mustBeHidden(field, record)) {
             require(!isWritten, cell.path() + " must be null");
         } else if (exact.containsKey(cell.path())) {
@@ -66,14 +66,6 @@ final class RowCheck {
         }
     }
 
-    /** PyIceberg reads a null list of structs as an empty one. */
-    private static boolean isNull(Cell cell) {
-        return Json.isAbsent(cell.actual())
-                || (cell.actual().isArray()
-                        && cell.actual().isEmpty()
-                        && cell.column().element().kind().equals("struct"));
-    }
-
     private void checkExact(Cell cell, String text) {
         require(Json.same(Json.parse(text), cell.expected()), "_exact has another value for " + cell.path());
         require(
@@ -83,7 +75,9 @@ final class RowCheck {
         boolean isNearest = cell.expected().isNumber()
                 && cell.actual().isNumber()
                 && cell.expected().asDouble() == cell.actual().asDouble();
-        require(isNull(cell) || isNearest, cell.path() + " is in _exact, and its column has another value");
+        require(
+                Json.isAbsent(cell.actual()) || isNearest,
+                cell.path() + " is in _exact, and its column has another value");
     }
 
     private boolean fits(Cell cell) {
