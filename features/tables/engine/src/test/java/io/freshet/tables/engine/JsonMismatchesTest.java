@@ -187,6 +187,26 @@ class JsonMismatchesTest {
     }
 
     @Test
+    void widenedIntegersBecomeTextWithoutAFraction() throws IOException {
+        publish("{'n':12345678}");
+        publish("{'n':0.5}", "{'n':'n/a'}");
+
+        followAdvice(3);
+
+        assertThat(rows()).containsExactly("{n=12345678}", "{n=0.5}", "{n=n/a}");
+    }
+
+    @Test
+    void aDeclarationThatAwaitsItsRewriteGetsThePlainCommand() {
+        publish("{'p':1}");
+        orders.settings.put("table.column.types", "p:double");
+
+        publish("{'p':1.5}");
+
+        assertThat(advice()).endsWith("run: rewrite").doesNotContain("correct the producer");
+    }
+
+    @Test
     void unusualJsonIsARow() throws IOException {
         String deep = "{'d':".repeat(70) + "1" + "}".repeat(70);
         publish(
@@ -220,7 +240,7 @@ class JsonMismatchesTest {
                         "{_exact={at=\"soon\", b={\"c\":1}, n=\"x\"}, id=1}",
                         "{_exact={n=1.5}, b=1}",
                         "{_exact={b=1.5}}");
-        assertThat(advice()).contains("For at, n, correct the producer");
+        assertThat(advice()).contains("For at, b, n, correct the producer").doesNotContain("run:");
     }
 
     @Test

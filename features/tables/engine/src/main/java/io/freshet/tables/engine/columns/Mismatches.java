@@ -20,11 +20,16 @@ public record Mismatches(Map<String, ValueKind> byPath) {
     private static final int MAX_PATHS = 100;
     private static final int MAX_PATH_LENGTH = 1000;
 
+    /** Whether further fields may have mismatches that are not listed. */
+    public boolean isFull() {
+        return byPath.size() >= MAX_PATHS;
+    }
+
     /** This object if nothing changes. */
     Mismatches with(String fieldPath, ValueKind kind) {
         String path = fieldPath.length() <= MAX_PATH_LENGTH && Text.isWhole(fieldPath) ? fieldPath : "";
         ValueKind known = byPath.get(path);
-        if (known == null ? byPath.size() >= MAX_PATHS : known.and(kind) == known) {
+        if (known == null ? isFull() : known.and(kind) == known) {
             return this;
         }
         Map<String, ValueKind> all = new TreeMap<>(byPath);

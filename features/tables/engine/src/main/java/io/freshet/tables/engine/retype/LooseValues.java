@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@code _exact}. They become a sparse record, which is then converted like any other. Used by one thread.
  */
 final class LooseValues {
+    private static final double MAX_EXACT_INTEGER = 0x1p53;
+
     private final JsonDecoder json = new JsonDecoder();
     private final RowLayout layout;
     private final ColumnAliases names;
@@ -139,6 +141,10 @@ final class LooseValues {
             case Variant variant -> {
                 return VariantValues.decode(variant);
             }
+            case Double number
+            when isWhole(number) -> {
+                return number.longValue();
+            }
             case byte[] fixed -> {
                 return ByteBuffer.wrap(fixed);
             }
@@ -147,6 +153,11 @@ final class LooseValues {
             }
         }
         return fields;
+    }
+
+    /** Such a number was probably written as an integer, and must not get a fraction when it becomes text. */
+    private static boolean isWhole(double number) {
+        return Math.abs(number) < MAX_EXACT_INTEGER && Double.compare(number, (double) (long) number) == 0;
     }
 
     private String nameOf(NestedField column) {

@@ -31,15 +31,25 @@ public final class MismatchAdvice {
     /** Fewer fields of one type are probably not the keys of a map. */
     private static final int MIN_MAP_KEYS = 20;
 
+    private final Table table;
     private final RowLayout layout;
     private final DeclaredTypes setting;
     private final NavigableMap<String, String> declarations = new TreeMap<>();
     private final Set<String> fields = new TreeSet<>();
     private final Set<String> unsettled = new TreeSet<>();
 
+    /** The columns that contradict their declarations. */
+    private final Set<String> redeclared;
+
+    private final boolean isListFull;
+    private boolean awaitsRewrite;
+
     private MismatchAdvice(Table table, Mismatches mismatches, DeclaredTypes setting) {
         this.setting = setting;
+        this.table = table;
         layout = RowLayout.of(table);
+        redeclared = setting.conflicts(table).keySet();
+        isListFull = mismatches.isFull();
         mismatches.byPath().forEach(this::add);
     }
 
@@ -58,13 +68,30 @@ public final class MismatchAdvice {
         String path = isOfFields ? entry.substring(0, entry.length() - Mismatches.OTHER_FIELDS.length()) : entry;
         fields.add(path.isEmpty() ? "the top-level value" : entry);
         FieldColumn column = FieldColumn.find(layout.columns(), path).orElse(null);
-        if (path.isEmpty() || quoted(path) == null || setting.covers(path) || isTime(column)) {
+        if (column != null && isRedeclared(column)) {
+            awaitsRewrite = true;
+            return;
+        }
+        if (path.isEmpty() || quoted(path) == null || setting.covers(path) || isTime(column) || isTransformed(column)) {
             unsettled.add(path.isEmpty() ? "the top-level value" : path);
             return;
         }
         String type =
                 column == null ? kind.typeName() : isOfFields ? typeOfObject(column, kind) : typeOfValues(column, kind);
         declarations.merge(path, type, (_, _) -> ValueKind.JSON.typeName());
+    }
+
+    private boolean isRedeclared(FieldColumn column) {
+        String name = table.schema().findColumnName(column.column().fieldId());
+        return redeclared.stream().anyMatch(parent -> RowFiller.isWithin(name, parent));
+    }
+
+    /** A partition transform accepts only some types. */
+    private boolean isTransformed(@Nullable FieldColumn column) {
+        return column != null
+                && table.spec().fields().stream()
+                        .anyMatch(field -> field.sourceId() == column.column().fieldId()
+                                && !field.transform().isIdentity());
     }
 
     /** The table may be partitioned by it, and text would be of less use. */
@@ -99,17 +126,21 @@ public final class MismatchAdvice {
         String exact = layout.exactColumn().map(NestedField::name).orElse(ExactValues.COLUMN);
         StringBuilder text = new StringBuilder(
                 "Some values of " + list(fields) + " do not fit the columns, and are in the column " + exact + ".");
+        if (isListFull) {
+            text.append(" The list is incomplete, so another rewrite may be needed.");
+        }
         if (!unsettled.isEmpty()) {
-            text.append(" For " + list(unsettled) + ", correct the producer, or change " + DeclaredTypes.SETTING
-                    + " and rewrite the table.");
+            text.append(
+                    " For " + list(unsettled)
+                            + ", correct the producer, or change the declared type or the partitioning, and rewrite the table.");
         }
         String types = declarations.entrySet().stream()
                 .filter(entry -> !hasDeclaredParent(entry.getKey()))
                 .map(entry -> quoted(entry.getKey()) + ":" + entry.getValue())
                 .collect(Collectors.joining(", "));
-        if (!types.isEmpty()) {
-            text.append(" To move them to columns, run: " + rewriteCommand + " --column-types '"
-                    + types.replace("'", "'\\''") + "'");
+        if (awaitsRewrite || !types.isEmpty()) {
+            text.append(" To move them to columns, run: " + rewriteCommand);
+            text.append(types.isEmpty() ? "" : " --column-types '" + types.replace("'", "'\\''") + "'");
         }
         return text.toString();
     }
