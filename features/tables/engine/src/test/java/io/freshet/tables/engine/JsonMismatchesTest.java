@@ -117,6 +117,17 @@ class JsonMismatchesTest {
     }
 
     @Test
+    void upsertTableStaysValidAfterChangingToReject() throws IOException {
+        orders.settings.putAll(Map.of("table.mode", "upsert", "table.key.columns", "id"));
+        publish("{'id':1,'p':1}", "{'id':1,'p':'x'}");
+
+        orders.rejectingMismatches();
+        publish("{'id':2,'p':2}");
+
+        assertThat(rows()).containsExactly("{_exact={p=\"x\"}, id=1}", "{id=2, p=2}");
+    }
+
+    @Test
     void rollbackPastTheWideningPublishesTheSameRows() throws IOException {
         publish("{'p':1}");
         long before = orders.table(warehouse).currentSnapshot().snapshotId();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.columns.Arrangement;
+import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.GrowingTable;
 import io.freshet.tables.engine.commit.PartitionProgress;
 import io.freshet.tables.engine.commit.StreamHead;
@@ -14,6 +15,8 @@ import io.freshet.tables.engine.formats.IdentityChange;
 import io.freshet.tables.engine.formats.RowConverter;
 import io.freshet.tables.engine.formats.SourceTables;
 import io.freshet.tables.engine.repair.RemovedRecords;
+import io.freshet.tables.engine.rows.KeyGroups;
+import io.freshet.tables.engine.rows.KeyGroups.Entry;
 import io.freshet.tables.engine.rows.LiveRows;
 import io.freshet.tables.engine.rows.Origin;
 import io.freshet.tables.engine.rows.PartitionRows;
@@ -23,9 +26,9 @@ import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.rows.Truncation;
 import io.freshet.tables.engine.settings.Envelope;
 import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import io.freshet.tables.engine.topic.TopicLog;
 import io.freshet.tables.engine.topic.TopicLog.OffsetRange;
-import io.freshet.tables.engine.verify.KeyGroups.Entry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -223,7 +226,7 @@ final class UpsertCheck {
             }
         });
         RowConverter converter = new RowConverter(
-                new GrowingTable(table, Arrangement.NONE),
+                new GrowingTable(table, policyOfRows()),
                 Decoders.of(table, settings, () -> true),
                 settings.envelope() == Envelope.debezium);
         topic.seek(starts);
@@ -252,6 +255,13 @@ final class UpsertCheck {
                 }
             }
         }
+    }
+
+    /** Records with mismatches remain rows after the table has changed to rejecting them. */
+    private Arrangement policyOfRows() {
+        return ColumnAliases.of(table).mismatches().byPath().isEmpty()
+                ? Arrangement.NONE
+                : ConfiguredArrangement.of(RowSettings.of(Map.of(RowSettings.MISMATCHES, "keep")));
     }
 
     /** @param maySkip whether records of the partition were skipped, which leaves no dead letter */

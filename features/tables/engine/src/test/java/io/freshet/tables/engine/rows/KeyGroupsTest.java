@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tables.engine.verify;
+package io.freshet.tables.engine.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tables.engine.rows.Origin;
-import io.freshet.tables.engine.verify.KeyGroups.Entry;
+import io.freshet.tables.engine.rows.KeyGroups.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tables.engine.verify;
+package io.freshet.tables.engine.rows;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.tables.engine.rows.Origin;
-import io.freshet.tables.engine.rows.RowKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
