@@ -16,13 +16,14 @@
 #   replicated  fault injection on the disks of the replicated WAL, as root: on three nodes, then on six in three racks, each for MINUTES (30) minutes
 #   days        SEEDS (25) random bad days beside Apache Kafka, from seed FIRST_SEED (a random one)
 #   lives       SEEDS (200) random lives of tables, which PyIceberg compares with a model, from seed FIRST_SEED (a random one)
+#   month       the cost of a quiet table with a commit a minute for HOURS (720) hours of virtual time
 #   express     fault injection on three brokers and the three stores of the express WAL for MINUTES (30) minutes
 #   clouds      fault injection on three brokers with the Google driver, then with the Azure driver, each for MINUTES (10) minutes
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
 #   parsers     coverage-guided fuzzing of five groups of parsers, each for MINUTES (10) minutes
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system soak sources migrations ecosystem registry kafka seeds kills faults replicated days lives express clouds fuzz parsers)
+all=(system soak sources migrations ecosystem registry kafka seeds kills faults replicated days lives month express clouds fuzz parsers)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -78,6 +79,10 @@ run_replicated() {
 }
 run_days() { tests/bad-day.sh "${FIRST_SEED:-$((RANDOM * 1000))}" "${SEEDS:-25}"; }
 run_lives() { tests/table-life.sh "${FIRST_SEED:-$((RANDOM * 1000))}" "${SEEDS:-200}"; }
+run_month() {
+  mvn -B -ntp -Dquick -pl features/tables/engine -am test -Dtest='TableCostTest#aQuietTable*' -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dfreshet.cost.hours="${HOURS:-720}"
+}
 run_express() { inject_faults --lane express --brokers 3 --override wal.express.puts.per.second=10; }
 run_clouds() {
   tests/clients/install-clouds.sh &&

@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         # The lint shard of .ci/run checks that these are all parts of tests/long-run.sh.
-        part: [system, soak, sources, migrations, ecosystem, registry, kafka, seeds, kills, faults, replicated, days, lives, express, clouds, fuzz, parsers]
+        part: [system, soak, sources, migrations, ecosystem, registry, kafka, seeds, kills, faults, replicated, days, lives, month, express, clouds, fuzz, parsers]
     uses: ./.github/workflows/tests.yml
     with:
       command: .ci/install tools clients long && tests/long-run.sh ${{ matrix.part }}
