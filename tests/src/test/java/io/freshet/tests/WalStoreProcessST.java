@@ -31,6 +31,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 @LongRun
 class WalStoreProcessST {
     private static final int RACERS = 8;
+    private static final int KILLS = 10;
+    private static final int LARGE_BYTES = 96 << 20;
 
     @TempDir
     Path directory;
@@ -43,14 +45,10 @@ class WalStoreProcessST {
                 race(client, "raced/" + round);
             }
 
-            CompletableFuture<Boolean> interrupted = create(client, "torn/object", new byte[96 << 20]);
-            await().pollInterval(Duration.ofMillis(5))
-                    .atMost(Duration.ofSeconds(60))
-                    .ignoreExceptions()
-                    .until(() -> bytesIn(store.bucket().resolve("torn")) > 0);
-            store.stop();
-            assertThat(interrupted.join()).isFalse();
-            store.restart();
+            for (int attempt = 1; !killDuringWrite(store, client); attempt++) {
+                assertThat(attempt).as("kills that came after the write").isLessThan(KILLS);
+                client.deleteObject(r -> r.bucket("wal").key("torn/object")).join();
+            }
 
             assertThat(keys(client, "torn/")).isEmpty();
             assertThat(keys(client, "raced/")).hasSize(100);
@@ -60,6 +58,27 @@ class WalStoreProcessST {
             store.restart();
             assertThat(keys(client, "")).isEmpty();
         }
+    }
+
+    /** Returns false if the kill came too late, in which case the object must be whole. */
+    private static boolean killDuringWrite(Store store, S3AsyncClient client) throws Exception {
+        Path temporary = store.bucket().resolve(".s3proxy-tmp");
+        CompletableFuture<Boolean> write = create(client, "torn/object", new byte[LARGE_BYTES]);
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() -> write.isDone() || bytesIn(temporary) > 0);
+        store.stop();
+        boolean isAcknowledged = write.join();
+        store.restart();
+        if (!isAcknowledged && keys(client, "torn/").isEmpty()) {
+            return true;
+        }
+        assertThat(client.headObject(r -> r.bucket("wal").key("torn/object"))
+                        .join()
+                        .contentLength())
+                .isEqualTo(LARGE_BYTES);
+        return false;
     }
 
     private static void race(S3AsyncClient client, String key) {
@@ -91,8 +110,10 @@ class WalStoreProcessST {
     }
 
     private static long bytesIn(Path path) throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
+        try (Stream<Path> files = Files.walk(path)) {
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 
