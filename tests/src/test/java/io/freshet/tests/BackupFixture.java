@@ -153,12 +153,11 @@ final class BackupFixture {
     /** The modification time of each object of a store. */
     Map<String, Long> files(String store) throws IOException {
         Path root = directory.resolve(store);
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(Files::isRegularFile)
-                    .collect(Collectors.toMap(
-                            file -> root.relativize(file).toString(),
-                            file -> file.toFile().lastModified()));
-        }
+        return Directories.walkAlive(root).stream()
+                .filter(Files::isRegularFile)
+                .collect(Collectors.toMap(
+                        file -> root.relativize(file).toString(),
+                        file -> file.toFile().lastModified()));
     }
 
     /** Copies the objects that {@code to} lacks, with their modification times. */

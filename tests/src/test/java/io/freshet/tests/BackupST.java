@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -184,11 +183,10 @@ class BackupST {
                     .as("the backup converges, and objects are compacted")
                     .isLessThan(Duration.ofMinutes(5));
             Path copies = directory.resolve("s3/backup");
-            try (Stream<Path> files = Files.walk(copies)) {
-                files.map(copies::relativize)
-                        .filter(key -> ObjectKeys.objectId(key.toString()) >= 0)
-                        .forEach(key -> seen.add(bucket.resolve(key)));
-            }
+            Directories.walkAlive(copies).stream()
+                    .map(copies::relativize)
+                    .filter(key -> ObjectKeys.objectId(key.toString()) >= 0)
+                    .forEach(key -> seen.add(bucket.resolve(key)));
         }
         System.out.printf(
                 "%d kills, %d during a round; the cluster has deleted %d of %d copied objects%n",

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -128,12 +127,12 @@ class ColdReadST {
     }
 
     private static void dropPageCache(Path objects) throws IOException, InterruptedException {
-        try (Stream<Path> files = Files.walk(objects)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
-                        .start()
-                        .waitFor();
-            }
+        for (Path file : Directories.walkAlive(objects).stream()
+                .filter(Files::isRegularFile)
+                .toList()) {
+            new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
+                    .start()
+                    .waitFor();
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-final class Directories {
+public final class Directories {
     private Directories() {}
 
     /** Deletes a directory recursively. */
@@ -45,8 +46,17 @@ final class Directories {
         }
     }
 
+    /** Returns the bytes of a file as ISO 8859-1 text, or nothing if its server has deleted it. */
+    static String readAlive(Path file) throws IOException {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException _) {
+            return "";
+        }
+    }
+
     /** Lists a directory and everything below it while its server runs. {@link Files#walk} fails if an entry vanishes, so it is retried. */
-    static List<Path> walkAlive(Path directory) throws IOException {
+    public static List<Path> walkAlive(Path directory) throws IOException {
         while (true) {
             try (Stream<Path> found = Files.walk(directory)) {
                 return found.toList();

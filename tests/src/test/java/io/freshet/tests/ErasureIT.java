@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -224,11 +223,10 @@ class ErasureIT {
     /** The bytes of all data objects. */
     private String stored() throws IOException {
         StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> path.toString().matches(".*/data/\\p{XDigit}{4}/\\p{XDigit}{16}"))
-                    .toList()) {
-                all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
-            }
+        for (Path file : Directories.walkAlive(directory).stream()
+                .filter(path -> path.toString().matches(".*/data/\\p{XDigit}{4}/\\p{XDigit}{16}"))
+                .toList()) {
+            all.append(Directories.readAlive(file));
         }
         return all.toString();
     }

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,9 +101,10 @@ class ExpressWalST {
             awaitWrites(workload);
 
             assertThat(workload.verify()).isGreaterThan(50);
-            try (Stream<Path> files = Files.walk(stores.get(0).bucket().resolve("wal/" + victim))) {
-                assertThat(files.filter(Files::isRegularFile)).as("the fence").isNotEmpty();
-            }
+            assertThat(Directories.walkAlive(stores.get(0).bucket().resolve("wal/" + victim)).stream()
+                            .filter(Files::isRegularFile))
+                    .as("the fence")
+                    .isNotEmpty();
         }
     }
 

@@ -206,11 +206,10 @@ class RepairIT {
     }
 
     private Path newest(String kind) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("original-store/meta"))) {
-            return files.filter(file -> file.toString().matches(".*" + kind + "[0-9a-f-]+"))
-                    .max(Path::compareTo)
-                    .orElseThrow();
-        }
+        return Directories.walkAlive(directory.resolve("original-store/meta")).stream()
+                .filter(file -> file.toString().matches(".*" + kind + "[0-9a-f-]+"))
+                .max(Path::compareTo)
+                .orElseThrow();
     }
 
     @Test

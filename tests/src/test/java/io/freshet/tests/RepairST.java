@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -102,11 +101,11 @@ class RepairST {
     }
 
     private Path objectWith(String prefix, String text) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("store").resolve(prefix))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-                    return file;
-                }
+        for (Path file : Directories.walkAlive(directory.resolve("store").resolve(prefix)).stream()
+                .filter(Files::isRegularFile)
+                .toList()) {
+            if (Directories.readAlive(file).contains(text)) {
+                return file;
             }
         }
         throw new AssertionError("No object contains " + text);

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -124,16 +123,16 @@ class StagedRecoveryST {
     }
 
     private static boolean hasFileWith(Path root, String suffix, String text) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (file.toString().endsWith(suffix)
-                        && !file.toString().endsWith(".part")
-                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-                    return true;
-                }
+        for (Path file : Directories.walkAlive(root).stream()
+                .filter(Files::isRegularFile)
+                .toList()) {
+            if (file.toString().endsWith(suffix)
+                    && !file.toString().endsWith(".part")
+                    && Directories.readAlive(file).contains(text)) {
+                return true;
             }
-            return false;
         }
+        return false;
     }
 
     private static Command storage(ClusterOnS3 cluster, int node, String... command) throws Exception {

@@ -347,11 +347,10 @@ class StorageToolsST {
     }
 
     private static List<Path> objects(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .sorted(Comparator.comparing(Path::getFileName))
-                    .toList();
-        }
+        return Directories.walkAlive(directory).stream()
+                .filter(Files::isRegularFile)
+                .sorted(Comparator.comparing(Path::getFileName))
+                .toList();
     }
 
     private static void delete(Path tree) throws IOException {

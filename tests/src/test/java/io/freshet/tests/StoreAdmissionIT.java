@@ -257,11 +257,10 @@ class StoreAdmissionIT {
 
     /** The oldest first. */
     private List<Path> dataObjects() throws IOException {
-        try (Stream<Path> objects = Files.walk(temp.resolve("store/data"))) {
-            return objects.filter(Files::isRegularFile)
-                    .sorted(Comparator.comparing(object -> object.getFileName().toString()))
-                    .toList();
-        }
+        return Directories.walkAlive(temp.resolve("store/data")).stream()
+                .filter(Files::isRegularFile)
+                .sorted(Comparator.comparing(object -> object.getFileName().toString()))
+                .toList();
     }
 
     private int storage(String command, String... words) {
@@ -300,11 +299,10 @@ class StoreAdmissionIT {
     }
 
     private Set<String> files(String directory) throws IOException {
-        try (Stream<Path> all = Files.walk(temp.resolve(directory))) {
-            return new TreeSet<>(all.filter(Files::isRegularFile)
-                    .map(file -> temp.resolve(directory).relativize(file).toString())
-                    .toList());
-        }
+        return new TreeSet<>(Directories.walkAlive(temp.resolve(directory)).stream()
+                .filter(Files::isRegularFile)
+                .map(file -> temp.resolve(directory).relativize(file).toString())
+                .toList());
     }
 
     private void copy(String from, String to) throws IOException {

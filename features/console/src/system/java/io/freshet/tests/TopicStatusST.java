@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
@@ -166,11 +165,11 @@ class TopicStatusST {
     /** Overwrites the data objects with zeros, and returns their former contents. */
     private Map<Path, byte[]> damageObjects() throws IOException {
         Map<Path, byte[]> intact = new HashMap<>();
-        try (Stream<Path> objects = Files.walk(directory.resolve("data/objects/data"))) {
-            for (Path object : objects.filter(Files::isRegularFile).toList()) {
-                intact.put(object, Files.readAllBytes(object));
-                Files.write(object, new byte[(int) Files.size(object)]);
-            }
+        for (Path object : Directories.walkAlive(directory.resolve("data/objects/data")).stream()
+                .filter(Files::isRegularFile)
+                .toList()) {
+            intact.put(object, Files.readAllBytes(object));
+            Files.write(object, new byte[(int) Files.size(object)]);
         }
         return intact;
     }

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -273,12 +272,11 @@ class LinkCommandsST {
     /** Skips the block WAL, which is large and holds only records. */
     private static List<Path> filesWith(Path directory, String text) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> Files.isRegularFile(path) && !path.endsWith("block.wal"))
-                    .toList()) {
-                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-                    found.add(file);
-                }
+        for (Path file : Directories.walkAlive(directory).stream()
+                .filter(path -> Files.isRegularFile(path) && !path.endsWith("block.wal"))
+                .toList()) {
+            if (Directories.readAlive(file).contains(text)) {
+                found.add(file);
             }
         }
         return found;

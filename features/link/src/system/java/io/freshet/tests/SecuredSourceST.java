@@ -2,7 +2,6 @@
 package io.freshet.tests;
 
 import static io.freshet.tests.link.LinkCommandLine.eventually;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.kit.FreshetProcess;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -250,12 +248,11 @@ class SecuredSourceST {
     /** Skips the block WAL, which is large and holds only records. */
     private static List<Path> filesWith(Path directory, String text) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> Files.isRegularFile(path) && !path.endsWith("block.wal"))
-                    .toList()) {
-                if (Files.readString(file, ISO_8859_1).contains(text)) {
-                    found.add(file);
-                }
+        for (Path file : Directories.walkAlive(directory).stream()
+                .filter(path -> Files.isRegularFile(path) && !path.endsWith("block.wal"))
+                .toList()) {
+            if (Directories.readAlive(file).contains(text)) {
+                found.add(file);
             }
         }
         return found;

@@ -19,7 +19,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.apache.iceberg.Snapshot;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -185,11 +183,10 @@ class TablesST {
             for (Snapshot snapshot : warehouse.open(name).snapshots()) {
                 added += Long.parseLong(snapshot.summary().getOrDefault("added-data-files", "0"));
             }
-            try (Stream<Path> files = Files.walk(directory.resolve("warehouse"))) {
-                assertThat(files.filter(file -> file.toString().endsWith(".parquet"))
-                                .count())
-                        .isEqualTo(added);
-            }
+            assertThat(Directories.walkAlive(directory.resolve("warehouse")).stream()
+                            .filter(file -> file.toString().endsWith(".parquet"))
+                            .count())
+                    .isEqualTo(added);
         }
     }
 

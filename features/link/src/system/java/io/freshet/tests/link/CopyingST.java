@@ -12,6 +12,7 @@ import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
 import io.freshet.link.state.Phase;
 import io.freshet.tests.DirectConnection;
+import io.freshet.tests.Directories;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.Slow;
 import io.freshet.tests.kit.KafkaProcess;
@@ -157,10 +158,9 @@ class CopyingST {
     }
 
     private static long dataObjects() throws IOException {
-        try (Stream<Path> files = Files.walk(dir.resolve("target"))) {
-            return files.filter(path -> path.toString().matches(".*/data/\\p{XDigit}{4}/\\p{XDigit}{16}"))
-                    .count();
-        }
+        return Directories.walkAlive(dir.resolve("target")).stream()
+                .filter(path -> path.toString().matches(".*/data/\\p{XDigit}{4}/\\p{XDigit}{16}"))
+                .count();
     }
 
     @Test
