@@ -101,7 +101,7 @@ public final class Freshet {
                 known.printStackTrace(new PrintWriter(trace));
                 command.getErr().println(Secrets.redact(trace.toString().stripTrailing()));
             }
-            return 1;
+            return command.getCommandSpec().exitCodeOnExecutionException();
         });
         if (arguments.length == 0) {
             line.usage(line.getOut());

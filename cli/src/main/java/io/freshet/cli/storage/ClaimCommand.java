@@ -31,10 +31,11 @@ import picocli.CommandLine.Option;
                     + " required, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = ClaimCommand.COULD_NOT_RUN)
 final class ClaimCommand implements Callable<Integer> {
     private static final int NOTHING_CHANGED = 1;
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
 
     @Mixin
     CommandOutput print;

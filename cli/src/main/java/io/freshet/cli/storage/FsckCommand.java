@@ -36,9 +36,10 @@ import picocli.CommandLine.Option;
             "It writes nothing to the bucket but the node's staged objects. Exit codes: 0 clean, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = FsckCommand.COULD_NOT_RUN)
 final class FsckCommand implements Callable<Integer> {
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
 
     @Mixin
     CommandOutput print;

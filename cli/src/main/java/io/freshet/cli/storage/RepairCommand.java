@@ -25,9 +25,10 @@ import picocli.CommandLine.Option;
             "Without --from or --accept-loss, it repairs only the copies of the metadata. Exit codes: 0 no damage remains, 1 damage remains, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = RepairCommand.COULD_NOT_RUN)
 final class RepairCommand implements Callable<Integer> {
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
 
     @Mixin
     CommandOutput print;

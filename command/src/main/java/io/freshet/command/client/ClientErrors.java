@@ -3,6 +3,7 @@ package io.freshet.command.client;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,13 @@ public final class ClientErrors {
                     ErrorKind.UNAVAILABLE,
                     "Cannot access the object store: " + describe(cause)
                             + "; check this command's AWS credentials, region and endpoint",
+                    cause);
+        }
+        if (cause.getClass().getName().equals("org.apache.iceberg.exceptions.RESTException")
+                && cause.getCause() instanceof IOException) {
+            return new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot reach the catalog: " + describe(cause) + "; check that it is running, and retry",
                     cause);
         }
         return isOfConfiguration(cause)

@@ -42,9 +42,10 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 the table is valid, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = VerifyCommand.COULD_NOT_RUN)
 final class VerifyCommand implements Callable<Integer> {
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
 
     @Mixin
     CommandOutput print;

@@ -35,10 +35,11 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 success, 1 invalid query, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = QueryCommand.COULD_NOT_RUN)
 public final class QueryCommand implements Callable<Integer> {
     private static final int WRONG_QUERY = 1;
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
     private static final long ROWS_FOR_PEOPLE = 100;
 
     @Spec

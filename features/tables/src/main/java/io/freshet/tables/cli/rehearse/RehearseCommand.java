@@ -49,9 +49,10 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 no step failed, 1 a step failed, 2 could not run."
         },
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        exitCodeOnExecutionException = RehearseCommand.COULD_NOT_RUN)
 public final class RehearseCommand implements Callable<Integer> {
-    private static final int COULD_NOT_RUN = 2;
+    static final int COULD_NOT_RUN = 2;
     private static final int QUIET_SECONDS = 20;
     private static final int LOOKS = 4;
     private static final long CHECK_INTERVAL_MS = 700;
