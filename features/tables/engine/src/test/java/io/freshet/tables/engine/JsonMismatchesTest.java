@@ -69,6 +69,10 @@ class JsonMismatchesTest {
         orders.topic.deleteBefore(0, endOffset);
         Map<String, String> settings = new HashMap<>(orders.settings);
         settings.put("table.column.types", advice().replaceFirst(".*--column-types '(.*)'", "$1"));
+        rewrite(settings);
+    }
+
+    private void rewrite(Map<String, String> settings) {
         assertThat(new Rewrite(warehouse, "orders", PublishedTopic.NAME, settings, Randomness.secure())
                         .run(orders.topic.open(), new Rewrite.Accepted(false, false, false), () -> false, _ -> {}))
                 .isPresent();
@@ -94,6 +98,22 @@ class JsonMismatchesTest {
                         "{items=[{n=2.0}], p=11.5}",
                         "{at=[[0.5]], big=18446744073709551616, id=0.5}");
         assertThat(advice()).isEmpty();
+    }
+
+    @Test
+    void excludedAndDroppedFieldsAreRemovedInsteadOfDeclared() throws IOException {
+        publish("{'n':1,'email':1,'user':{'phone':1}}", "{'email':'a','user':{'phone':'b'}}");
+        orders.settings.put("table.exclude.fields", "email");
+        assertThat(advice()).doesNotContain("email").endsWith("'user.phone:string'");
+
+        orders.table(warehouse).updateSchema().deleteColumn("user").commit();
+        assertThat(advice())
+                .isEqualTo(
+                        "The column _exact still has values of the excluded or dropped email, user.phone. To remove them, run: rewrite");
+
+        orders.topic.deleteBefore(0, 2);
+        rewrite(orders.settings);
+        assertThat(rows()).containsExactly("{n=1}", "{}");
     }
 
     @Test

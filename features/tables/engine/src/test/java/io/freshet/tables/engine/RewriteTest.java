@@ -296,6 +296,25 @@ class RewriteTest extends RewriteFixture {
     }
 
     @Test
+    void anUpdateDoesNotInheritTheValuesOfAnErasedRow() throws IOException {
+        upsertBy("id");
+        String event = "{\"op\":\"%s\",\"after\":{\"id\":%d,\"text\":\"%s\"}}";
+        orders.topic.add(0, (String) null, event.formatted("c", 1, "secret"));
+        orders.topic.add(0, (String) null, event.formatted("c", 2, "large"));
+        publish();
+        Deletions.copyOnWrite(orders.table(warehouse), place -> place.offset() == 0)
+                .commit();
+        orders.topic.add(0, (String) null, event.formatted("u", 1, "__debezium_unavailable_value"));
+        orders.topic.add(0, (String) null, event.formatted("u", 2, "__debezium_unavailable_value"));
+        publish();
+
+        assertThat(rewrite(NOTHING).deadLetters()).isOne();
+
+        assertThat(orders.rows(warehouse)).singleElement().asString().contains("id=2", "text=large");
+        assertValid();
+    }
+
+    @Test
     void anOutdatedUpdateWithoutItsInsertDoesNotBecomeADeadLetter() throws IOException {
         upsertBy("id");
         String event = "{\"op\":\"%s\",\"after\":{\"id\":%d,\"text\":\"%s\"}}";

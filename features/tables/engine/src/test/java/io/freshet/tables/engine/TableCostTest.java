@@ -3,6 +3,7 @@ package io.freshet.tables.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.catalog.TopicBinding;
@@ -25,6 +26,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
@@ -141,6 +144,38 @@ class TableCostTest {
             }
             aging.maintain();
             assertThat(aging.table().newScan().planFiles()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aGrowingTableKeepsOnlyTheSchemasOfItsSnapshotsAndOfFormerNames() {
+        try (AgingTable aging = new AgingTable(Map.of())) {
+            for (int i = 0; i < 5; i++) {
+                String prefix = "\"c" + i + "_";
+                aging.orders.topic.add(
+                        0,
+                        "k",
+                        IntStream.range(0, 100)
+                                .mapToObj(n -> prefix + n + "\":1")
+                                .collect(Collectors.joining(",", "{", "}")));
+                aging.round();
+                if (i == 1) {
+                    aging.table().updateSchema().renameColumn("c0_0", "renamed").commit();
+                }
+            }
+            aging.table()
+                    .updateProperties()
+                    .set("history.expire.max-snapshot-age-ms", "0")
+                    .set("history.expire.min-snapshots-to-keep", "2")
+                    .commit();
+
+            History.expire(aging.table());
+
+            assertThat(aging.table().schemas().values())
+                    .extracting(schema -> schema.columns().size() / 100, schema -> schema.findField("c0_0") != null)
+                    .containsExactlyInAnyOrder(tuple(2, true), tuple(4, false), tuple(5, false));
+            commit(aging, 10);
+            assertThat(aging.orders.check(aging.warehouse).findings()).isEmpty();
         }
     }
 

@@ -29,6 +29,17 @@ class UnknownFieldsTest extends ExclusionFixture {
         assertThat(unknownFields()).isEmpty();
     }
 
+    @Test
+    void anExcludedFieldInsideJsonTextIsOnlyReportedAsUnseen() {
+        set("column.types", "payload:json");
+        publish("{'payload':{'email':'a'}}");
+        set("exclude.fields", "payload.email");
+        assertThat(unknownFields()).endsWith("'payload.email', but no record has had that field since it was excluded");
+
+        publish("{'payload':{'email':'b'}}");
+        assertThat(unknownFields()).isEmpty();
+    }
+
     private static String finding(String setting, String name, String nearest) {
         return "%s refers to '%s', but the table has no such field yet; the nearest name is '%s'"
                 .formatted(setting, name, nearest);

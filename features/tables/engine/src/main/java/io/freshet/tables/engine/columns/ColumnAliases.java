@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.columns;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.store.StoredJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,35 +29,24 @@ public record ColumnAliases(
         Map<Integer, Set<String>> byColumn, Map<Integer, String> fields, int exactColumn, Mismatches mismatches) {
     public static final ColumnAliases NONE = new ColumnAliases(Map.of(), Map.of(), 0, Mismatches.NONE);
 
-    private static final String PROPERTY = "freshet.other-names";
-    private static final String FIELDS_PROPERTY = "freshet.field-names";
-    private static final String EXACT_PROPERTY = "freshet.exact-column";
-    private static final String MISMATCHES_PROPERTY = "freshet.mismatched-fields";
+    private static final StoredJson<Map<Integer, Set<String>>> NAMES =
+            new StoredJson<>("freshet.other-names", new TypeReference<>() {});
+    private static final StoredJson<Map<Integer, String>> FIELDS =
+            new StoredJson<>("freshet.field-names", new TypeReference<>() {});
+    private static final StoredJson<Integer> EXACT = new StoredJson<>("freshet.exact-column", new TypeReference<>() {});
+    private static final StoredJson<Map<String, ValueKind>> MISMATCHES =
+            new StoredJson<>("freshet.mismatched-fields", new TypeReference<>() {});
     public static final String OLD_VALUES = "#old values of ";
 
     /** The table properties that refer to column ids. */
-    public static final Set<String> PROPERTIES = Set.of(PROPERTY, FIELDS_PROPERTY, EXACT_PROPERTY, MISMATCHES_PROPERTY);
-
-    private static final ObjectMapper JSON = new ObjectMapper();
+    public static final Set<String> PROPERTIES = Set.of(NAMES.name(), FIELDS.name(), EXACT.name(), MISMATCHES.name());
 
     public static ColumnAliases of(Table table) {
         return new ColumnAliases(
-                read(table, PROPERTY, "{}", new TypeReference<Map<Integer, Set<String>>>() {}),
-                read(table, FIELDS_PROPERTY, "{}", new TypeReference<Map<Integer, String>>() {}),
-                read(table, EXACT_PROPERTY, "0", new TypeReference<Integer>() {}),
-                new Mismatches(read(table, MISMATCHES_PROPERTY, "{}", new TypeReference<Map<String, ValueKind>>() {})));
-    }
-
-    private static <T> T read(Table table, String property, String absent, TypeReference<T> type) {
-        try {
-            return JSON.readValue(table.properties().getOrDefault(property, absent), type);
-        } catch (JsonProcessingException e) {
-            throw new FreshetException(
-                    ErrorKind.CORRUPT,
-                    "The property " + property + " of table " + table.name()
-                            + " is not valid JSON; restore its previous value",
-                    e);
-        }
+                NAMES.of(table).orElse(Map.of()),
+                FIELDS.of(table).orElse(Map.of()),
+                EXACT.of(table).orElse(0),
+                new Mismatches(MISMATCHES.of(table).orElse(Map.of())));
     }
 
     Set<String> of(int column) {
@@ -171,18 +157,14 @@ public record ColumnAliases(
 
     /** What {@link #of(Table)} reads. */
     Map<String, String> properties() {
-        try {
-            return Map.of(
-                    PROPERTY,
-                    JSON.writeValueAsString(byColumn),
-                    FIELDS_PROPERTY,
-                    JSON.writeValueAsString(fields),
-                    EXACT_PROPERTY,
-                    Integer.toString(exactColumn),
-                    MISMATCHES_PROPERTY,
-                    JSON.writeValueAsString(mismatches.byPath()));
-        } catch (JsonProcessingException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "Cannot write names as JSON: " + e.getMessage(), e);
-        }
+        return Map.of(
+                NAMES.name(),
+                NAMES.text(byColumn),
+                FIELDS.name(),
+                FIELDS.text(fields),
+                EXACT.name(),
+                EXACT.text(exactColumn),
+                MISMATCHES.name(),
+                MISMATCHES.text(mismatches.byPath()));
     }
 }

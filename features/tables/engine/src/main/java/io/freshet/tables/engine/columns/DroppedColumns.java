@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.columns;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.store.StoredJson;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,7 +12,6 @@ import java.util.TreeSet;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The columns that other engines have dropped. An engine can remove the earlier schemas at any time, so each commit stores the table's
@@ -25,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param fields the paths of the dropped fields that have no column again, each with the paths under which older records have it
  * @param isInDigests whether the row digests of the commits include values that were dropped
  */
-@JsonIgnoreProperties(ignoreUnknown = true)
 public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigests) {
     public static final String PROPERTY = "freshet.dropped-columns";
 
@@ -34,7 +28,9 @@ public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigest
 
     private static final String NOTHING_KNOWN = "{}";
     private static final DroppedColumns NONE = new DroppedColumns(Map.of(), false);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final StoredJson<DroppedColumns> DROPPED = new StoredJson<>(PROPERTY, new TypeReference<>() {});
+    private static final StoredJson<Map<Integer, String>> KNOWN =
+            new StoredJson<>(KNOWN_PROPERTY, new TypeReference<>() {});
 
     public static DroppedColumns of(Table table) {
         DroppedColumns stored = stored(table);
@@ -77,12 +73,11 @@ public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigest
     }
 
     private static DroppedColumns stored(Table table) {
-        DroppedColumns stored = read(table, PROPERTY, new TypeReference<>() {});
-        return stored == null ? NONE : stored;
+        return DROPPED.of(table).orElse(NONE);
     }
 
     private static Map<Integer, String> known(Table table, ColumnAliases names) {
-        Map<Integer, String> known = read(table, KNOWN_PROPERTY, new TypeReference<>() {});
+        Map<Integer, String> known = KNOWN.of(table).orElse(null);
         if (known != null) {
             return known;
         }
@@ -103,7 +98,8 @@ public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigest
 
     /** The properties of a draft of {@code table} that computes all digests again. */
     public static Map<String, String> ofNewRows(Table table) {
-        return Map.of(PROPERTY, write(new DroppedColumns(of(table).fields, false)), KNOWN_PROPERTY, NOTHING_KNOWN);
+        return Map.of(
+                PROPERTY, DROPPED.text(new DroppedColumns(of(table).fields, false)), KNOWN_PROPERTY, NOTHING_KNOWN);
     }
 
     /** The properties of {@code table} when it gets the rows and the definition of a draft, whose replaced columns are not dropped ones. */
@@ -114,31 +110,10 @@ public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigest
 
     private Map<String, String> properties(Table table) {
         Map<String, String> properties = new HashMap<>();
-        properties.put(KNOWN_PROPERTY, write(FieldPaths.of(table.schema(), ColumnAliases.of(table))));
+        properties.put(KNOWN_PROPERTY, KNOWN.text(FieldPaths.of(table.schema(), ColumnAliases.of(table))));
         if (!equals(stored(table))) {
-            properties.put(PROPERTY, write(this));
+            properties.put(PROPERTY, DROPPED.text(this));
         }
         return properties;
-    }
-
-    private static <T> @Nullable T read(Table table, String property, TypeReference<T> type) {
-        String text = table.properties().get(property);
-        try {
-            return text == null ? null : JSON.readValue(text, type);
-        } catch (JsonProcessingException e) {
-            throw new FreshetException(
-                    ErrorKind.CORRUPT,
-                    "The property " + property + " of table " + table.name()
-                            + " is not valid JSON; restore its previous value",
-                    e);
-        }
-    }
-
-    private static String write(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "Cannot write columns as JSON: " + e.getMessage(), e);
-        }
     }
 }

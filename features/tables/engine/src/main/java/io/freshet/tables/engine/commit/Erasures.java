@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.freshet.tables.engine.rows.OffsetRuns;
+import io.freshet.tables.engine.store.StoredJson;
 import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.Snapshot;
@@ -18,8 +20,8 @@ import org.apache.iceberg.Table;
  */
 public record Erasures(
         OffsetRuns rows, OffsetRuns letters, long expiredBeforeMs, long sequenceNumber, String commitId) {
-    static final StoredJson<Erasures> PROPERTY = new StoredJson<>("freshet.erasures", Erasures.class);
-    static final StoredJson<OffsetRuns> WITHHELD = new StoredJson<>("freshet.withheld", OffsetRuns.class);
+    static final StoredJson<Erasures> PROPERTY = new StoredJson<>("freshet.erasures", new TypeReference<>() {});
+    static final StoredJson<OffsetRuns> WITHHELD = new StoredJson<>("freshet.withheld", new TypeReference<>() {});
 
     /** The summary of a snapshot to whose ancestors a rollback would restore removed rows or dead letters. */
     public static final Map<String, String> BARRIER = Map.of("freshet.erases", "true");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.engine.commit;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.freshet.tables.engine.store.StoredJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ForeignDeletes(long first, long last, long maxRows, boolean hasWrites, String seen) {
     static final StoredJson<ForeignDeletes> PROPERTY =
-            new StoredJson<>("freshet.foreign-deletes", ForeignDeletes.class);
+            new StoredJson<>("freshet.foreign-deletes", new TypeReference<>() {});
 
     private static final long UNBOUNDED = Long.MAX_VALUE / 2;
 

@@ -57,6 +57,7 @@ public final class History {
         TableMetadata before = DraftTable.operations(table).current();
         expiry.cleanupLevel(CleanupLevel.NONE).commit();
         deleteFiles(table, before);
+        RedundantSchemas.remove(table);
     }
 
     /** Reduces the older history to {@link Checkpoints}. A table that has such a long history also keeps fewer earlier metadata files. */

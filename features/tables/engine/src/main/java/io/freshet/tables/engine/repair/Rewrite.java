@@ -227,8 +227,9 @@ public final class Rewrite {
         StreamHead head = planned.head().orElseThrow();
         List<ColumnChange> changes = changes(survey, head);
         RemovedRecords removed = RemovedRecords.of(corrector, planned, 0);
-        RewriteDraft draft =
-                new RewriteDraft(table, planned, published(log, head, removed::omits), removed, settings, claim.id());
+        OrphanedUpdates orphaned = new OrphanedUpdates(table, letters);
+        PublishedLog records = published(log, head, record -> removed.omits(record) || orphaned.contains(record));
+        RewriteDraft draft = new RewriteDraft(table, planned, records, removed, settings, claim.id());
         listener.accept("Writing the new rows");
         if (!draft.build(survey, changes, isStopped, rows -> listener.accept("Converted " + rows + " records"))) {
             return Optional.empty();
@@ -244,6 +245,7 @@ public final class Rewrite {
                         "The rewrite of " + table.name() + " was committed despite an error of the catalog; check the"
                                 + " table with freshet table verify");
             }
+            orphaned.update();
             if (!draft.isUsable(table) || (attempt < EXACT_ATTEMPTS && !draft.catchUp(now, isStopped))) {
                 return Optional.empty();
             }

@@ -4,8 +4,11 @@ package io.freshet.tables.engine.retype;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.DeclaredTypes;
+import io.freshet.tables.engine.columns.DroppedColumns;
 import io.freshet.tables.engine.columns.ExactValues;
+import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.FieldColumn;
+import io.freshet.tables.engine.columns.FieldPaths;
 import io.freshet.tables.engine.columns.Mismatches;
 import io.freshet.tables.engine.columns.RowFiller;
 import io.freshet.tables.engine.columns.ValueKind;
@@ -41,11 +44,18 @@ public final class MismatchAdvice {
     /** The columns that contradict their declarations. */
     private final Set<String> redeclared;
 
+    /** The paths that are excluded or whose columns were dropped, and those of them that have values in {@code _exact}. */
+    private final Set<String> excluded;
+
+    private final Set<String> leftovers = new TreeSet<>();
+
     private final boolean isListFull;
     private boolean awaitsRewrite;
 
-    private MismatchAdvice(Table table, Mismatches mismatches, DeclaredTypes setting) {
-        this.setting = setting;
+    private MismatchAdvice(Table table, Mismatches mismatches, RowSettings settings) {
+        setting = settings.columnTypes().orElse(DeclaredTypes.NONE);
+        excluded = new TreeSet<>(DroppedColumns.of(table).fields().keySet());
+        excluded.addAll(settings.excludedFields().orElseGet(() -> Exclusions.of(table)));
         this.table = table;
         layout = RowLayout.of(table);
         redeclared = setting.conflicts(table).keySet();
@@ -58,14 +68,16 @@ public final class MismatchAdvice {
         Mismatches mismatches = ColumnAliases.of(table).mismatches();
         return mismatches.byPath().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new MismatchAdvice(
-                                table, mismatches, settings.columnTypes().orElse(DeclaredTypes.NONE))
-                        .text(rewriteCommand));
+                : Optional.of(new MismatchAdvice(table, mismatches, settings).text(rewriteCommand));
     }
 
     private void add(String entry, ValueKind kind) {
         boolean isOfFields = entry.endsWith(Mismatches.OTHER_FIELDS);
         String path = isOfFields ? entry.substring(0, entry.length() - Mismatches.OTHER_FIELDS.length()) : entry;
+        if (excluded.stream().anyMatch(parent -> FieldPaths.isWithin(path, parent))) {
+            leftovers.add(path);
+            return;
+        }
         fields.add(path.isEmpty() ? "the top-level value" : entry);
         FieldColumn column = FieldColumn.find(layout.columns(), path).orElse(null);
         if (column != null && isRedeclared(column)) {
@@ -124,6 +136,10 @@ public final class MismatchAdvice {
 
     private String text(String rewriteCommand) {
         String exact = layout.exactColumn().map(NestedField::name).orElse(ExactValues.COLUMN);
+        if (fields.isEmpty()) {
+            return "The column " + exact + " still has values of the excluded or dropped " + list(leftovers)
+                    + ". To remove them, run: " + rewriteCommand;
+        }
         StringBuilder text = new StringBuilder(
                 "Some values of " + list(fields) + " do not fit the columns, and are in the column " + exact + ".");
         if (isListFull) {

@@ -30,8 +30,6 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Term;
 import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What {@code table.partition.by}, {@code table.sort.by} and {@code table.column.types} want. What is not set stays as it is. */
 public record ConfiguredArrangement(
@@ -41,7 +39,6 @@ public record ConfiguredArrangement(
         Optional<MismatchPolicy> mismatches,
         Optional<List<String>> excluded)
         implements Arrangement {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredArrangement.class);
 
     public static Arrangement of(RowSettings settings) {
         return new ConfiguredArrangement(
@@ -120,14 +117,6 @@ public record ConfiguredArrangement(
                     .updateProperties()
                     .set(DeclaredTypes.PROPERTY, declared.text())
                     .commit();
-            declared.conflicts(table)
-                    .forEach((column, type) -> LOG.warn(
-                            "{} declares {} as {}, but the column of table {} keeps the type {} until the table is rewritten",
-                            DeclaredTypes.SETTING,
-                            column,
-                            type,
-                            table.name(),
-                            table.schema().findType(column)));
         }
         if (!hasPolicy(table)) {
             transaction

@@ -3,6 +3,7 @@ package io.freshet.tables.engine.shape;
 
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
+import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.DroppedColumns;
 import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.FieldPaths;
@@ -105,9 +106,25 @@ public final class UnknownFields {
                 settings.columnTypes().stream()
                         .flatMap(types -> types.paths().stream())
                         .filter(isUnknown));
-        report(
-                RowSettings.EXCLUDE_FIELDS,
-                settings.excludedFields().orElse(List.of()).stream().filter(isUnknown));
+        settings.excludedFields().orElse(List.of()).stream()
+                .filter(isUnknown)
+                .distinct()
+                .forEach(path -> {
+                    if (isInsideValue(path)) {
+                        findings.add(RowSettings.EXCLUDE_FIELDS + " refers to '" + path
+                                + "', but no record has had that field since it was excluded");
+                    } else {
+                        report(RowSettings.EXCLUDE_FIELDS, Stream.of(path));
+                    }
+                });
+    }
+
+    /** The table does not know the fields inside JSON text, variants and maps of simple values. */
+    private boolean isInsideValue(String path) {
+        return fields.contains(DeclaredTypes.WHOLE)
+                || fields.stream()
+                        .filter(field -> FieldPaths.isWithin(path, field))
+                        .anyMatch(parent -> fields.stream().noneMatch(other -> other.startsWith(parent + ".")));
     }
 
     private boolean hasColumn(String path) {

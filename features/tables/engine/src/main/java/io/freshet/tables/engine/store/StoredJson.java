@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tables.engine.commit;
+package io.freshet.tables.engine.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
@@ -10,12 +11,12 @@ import java.util.Optional;
 import org.apache.iceberg.Table;
 
 /** A table property whose value is JSON. Fields of later releases are ignored. */
-record StoredJson<T>(String name, Class<T> type) {
+public record StoredJson<T>(String name, TypeReference<T> type) {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** Empty if the table does not have it; CORRUPT if it cannot be read. */
-    Optional<T> of(Table table) {
+    public Optional<T> of(Table table) {
         String text = table.properties().get(name);
         try {
             return text == null ? Optional.empty() : Optional.ofNullable(JSON.readValue(text, type));
@@ -28,7 +29,7 @@ record StoredJson<T>(String name, Class<T> type) {
         }
     }
 
-    String text(T value) {
+    public String text(T value) {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
