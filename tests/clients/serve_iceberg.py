@@ -31,7 +31,9 @@ ArrowProjectionVisitor.list = list_with_nulls
 
 def read(table):
     rows = table.scan().to_arrow().to_pylist(maps_as_pydicts="strict")
-    return {"snapshot": table.metadata.current_snapshot_id, "schema": json.loads(table.schema().model_dump_json()), "rows": rows}
+    current = table.current_snapshot()
+    published = current.snapshot_id if current and current.summary["freshet.topic-id"] else 0
+    return {"snapshot": published, "schema": json.loads(table.schema().model_dump_json()), "rows": rows}
 
 
 def delete(table, column, value):

@@ -15,6 +15,7 @@ final class PyIceberg implements AutoCloseable {
 
     private final Process process;
 
+    /** @param snapshotId 0 if the snapshot is PyIceberg's own, which has no offsets to roll back to */
     record Contents(long snapshotId, Column schema, List<JsonNode> rows) {}
 
     PyIceberg(Path logFile) throws IOException {

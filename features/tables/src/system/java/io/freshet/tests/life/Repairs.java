@@ -24,7 +24,9 @@ final class Repairs {
     }
 
     void remember(long snapshotId) {
-        checkpoints.add(new Checkpoint(snapshotId, life.model.fates(), life.rules.settled()));
+        if (snapshotId != 0) {
+            checkpoints.add(new Checkpoint(snapshotId, life.model.fates(), life.rules.settled()));
+        }
     }
 
     void rewrite(String... options) throws Exception {
