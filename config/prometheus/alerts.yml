@@ -248,6 +248,13 @@ groups:
         annotations:
           summary: "The table for topic {{ $labels.topic }} has {{ $value | humanize }} dead letters"
           description: Its rows are missing or outdated. freshet table info shows the fix.
+      - alert: FreshetTableErasureBlocked
+        expr: freshet_table_erasure_blocked > 0
+        for: 5m
+        labels: {severity: warning, check: table_erasure}
+        annotations:
+          summary: "The table for topic {{ $labels.topic }} keeps deleted rows beyond the erasure deadline"
+          description: freshet table info shows the tag, branch or table property that keeps them.
       - alert: FreshetTableSkipsAllRecords
         expr: rate(freshet_table_skipped_records_total[15m]) > 0 and rate(freshet_table_rows_total[15m]) == 0
         for: 20m

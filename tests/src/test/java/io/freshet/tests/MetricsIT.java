@@ -57,6 +57,7 @@ class MetricsIT {
             "freshet_table_paused",
             "freshet_table_stalled",
             "freshet_table_dead_letters",
+            "freshet_table_erasure_blocked",
             "freshet_table_rows_total",
             "freshet_table_skipped_records_total");
 

@@ -59,6 +59,7 @@ public final class TablesDefinition implements FeatureDefinition {
                 freshet_table_paused | topic | 1 if the table needs operator action or an operator paused it; `freshet table info` shows the reason
                 freshet_table_stalled | topic | 1 if the table does not advance although the broker keeps retrying; `freshet table info` shows the reason
                 freshet_table_dead_letters | topic | Records that are dead letters instead of rows, until they are repaired or deleted; NaN until the broker has opened the table
+                freshet_table_erasure_blocked | topic | 1 if a tag, a branch or `gc.enabled=false` keeps deleted rows beyond `storage.erasure.deadline.ms`; `freshet table info` shows which
                 freshet_table_without_publisher | | Tables that no broker publishes, plus those assigned to this broker while its table service cannot start
                 freshet_table_rows_total | topic | Rows committed
                 freshet_table_skipped_records_total | topic | Records that publishing skipped, for example because of `table.errors=skip`

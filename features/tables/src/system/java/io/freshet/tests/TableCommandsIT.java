@@ -78,7 +78,7 @@ class TableCommandsIT {
                 && !List.of(options).contains("--warehouse")) {
             all.addAll(List.of("--http", server.http()));
         }
-        if (!List.of("info", "reindex", "convert").contains(command)) {
+        if (!List.of("info", "reindex", "convert", "maintain").contains(command)) {
             all.addAll(List.of("--bootstrap-server", server.bootstrap()));
         }
         all.addAll(List.of(options));
@@ -224,6 +224,24 @@ class TableCommandsIT {
                 .until(() -> server.text("/metrics").contains("freshet_table_paused{topic=\"customers\"} 1.0"));
         assertThat(runOn(topic, "reindex")).contains("Discarded the key index");
         assertThat(runOn(topic, "verify")).contains("Key index skipped: the publisher has no complete index", "Sound:");
+    }
+
+    @Test
+    void maintenanceExpiresRowsOnlyWhileTheTableIsPublished() throws Exception {
+        start(false, Map.of("table.row.retention.ms", "1", "table.format.version", "3"));
+        write("{\"p\": 1}");
+        awaitIntact("1 rows");
+        assertThat(run("rewrite", "--column-types", "p:variant")).contains("Rewrote topics.orders: 1 rows");
+
+        run("pause");
+        await().atMost(TIMEOUT).until(() -> run("info").contains(" paused "));
+        assertThat(run("maintain")).contains("No rows expire, because the table is paused");
+        awaitIntact("1 rows");
+
+        run("resume");
+        await().atMost(TIMEOUT).until(() -> run("info").contains(" published "));
+        assertThat(run("maintain")).contains("removed 1 rows");
+        assertThat(server.text("/metrics")).contains("freshet_table_erasure_blocked{topic=\"orders\"} 0.0");
     }
 
     @Test

@@ -108,6 +108,14 @@ final class MeterChecks {
                     "Broker %s may have missed the deadline for erasing removed records from the object store",
                     "Look for \"Failed to erase\" in the broker's log. Without that warning, the broker is catching up"),
             new Limit(
+                    "table_erasure",
+                    NOTE,
+                    "freshet.table.erasure.blocked",
+                    0,
+                    "topic",
+                    "The table of topic %s keeps deleted rows beyond the erasure deadline",
+                    "bin/freshet table info --topic %s shows what keeps them"),
+            new Limit(
                     "table_incomplete",
                     NOTE,
                     "freshet.table.dead.letters",

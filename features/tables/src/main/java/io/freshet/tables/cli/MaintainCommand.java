@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tables.cli;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.command.http.HttpAuthenticationOptions;
+import io.freshet.command.http.NodeHttp;
 import io.freshet.command.output.CommandOutput;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -9,8 +12,10 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -30,6 +35,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class MaintainCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     @Mixin
     CommandOutput print;
 
@@ -75,7 +82,8 @@ final class MaintainCommand implements Callable<Integer> {
                     new TableMaintenance.Limits(
                             (long) fileMb << 20,
                             Duration.ofHours(orphanHours),
-                            warehouse.erasureDeadline().orElse(TableMaintenance.Limits.DEFAULT_ERASURE_DEADLINE)));
+                            warehouse.erasureDeadline().orElse(TableMaintenance.Limits.DEFAULT_ERASURE_DEADLINE)),
+                    () -> mayExpire(name));
         }
         done.forEach((table, what) -> print.text(
                 "%s: rewrote %d files into %d and %d manifests into %d; %d snapshots expired, %d orphan files deleted",
@@ -87,11 +95,46 @@ final class MaintainCommand implements Callable<Integer> {
                 what.snapshotsExpired(),
                 what.orphans()));
         done.forEach((table, what) -> {
+            if (what.rowsExpired() > 0) {
+                print.text(
+                        "%s: removed %d rows that were older than table.row.retention.ms", table, what.rowsExpired());
+            }
             if (!what.erasureObstacle().isEmpty()) {
                 print.text("%s: %s", table, what.erasureObstacle());
             }
         });
         print.json(done);
         return 0;
+    }
+
+    /** Only while a broker publishes the table does it have the topic's current retention. */
+    private boolean mayExpire(TableName name) {
+        if (location != null && location.warehouse != null) {
+            return true;
+        }
+        String status = status(name);
+        boolean isCurrent = Set.of("published", "incomplete").contains(status);
+        if (!isCurrent) {
+            print.progress("No rows expire, because the table is " + status
+                    + " and its table.row.retention.ms may be outdated");
+        }
+        return isCurrent;
+    }
+
+    private String status(TableName name) {
+        try {
+            NodeHttp.Response response = new NodeHttp(TableLocationOptions.address(location), authentication, TIMEOUT)
+                    .get("/api/tables", TIMEOUT);
+            if (response.status() != 200) {
+                throw new IOException("status " + response.status());
+            }
+            return response.as(new TypeReference<JsonNode>() {}).findParents("table").stream()
+                    .filter(row -> row.path("table").asText().equals(name.toString()))
+                    .map(row -> row.path("status").asText())
+                    .findAny()
+                    .orElse("not published by a broker");
+        } catch (IOException e) {
+            return "in an unknown state (" + e.getMessage() + ")";
+        }
     }
 }

@@ -124,9 +124,9 @@ final class RewriteCommand implements Callable<Integer> {
 
     /** The table stores these declarations. The topic's setting is applied after them, so it must not contradict them. */
     private static Map<String, String> withTypes(TopicTable source, String types) {
-        DeclaredTypes added = RowSettings.of(Map.of(RowSettings.COLUMN_TYPES, types))
-                .columnTypes()
-                .orElse(null);
+        Map<String, String> all = new HashMap<>(source.settings());
+        all.put(RowSettings.COLUMN_TYPES, types);
+        DeclaredTypes added = RowSettings.of(all).columnTypes().orElse(null);
         DeclaredTypes setting =
                 TopicRepair.settings(source).rows().columnTypes().orElse(null);
         if (added == null) {
@@ -138,7 +138,6 @@ final class RewriteCommand implements Callable<Integer> {
                     "--column-types contradicts the topic's " + RowSettings.COLUMN_TYPES + "=" + setting
                             + "; change that setting with kafka-configs.sh, and run the command without the option");
         }
-        Map<String, String> all = new HashMap<>(source.settings());
         all.put(RowSettings.COLUMN_TYPES, (setting == null ? added : setting.with(added)).text());
         return all;
     }

@@ -73,7 +73,7 @@ const enable = (topic) =>
 
 const Why = ({ row }) =>
   row.reason &&
-  html`<p class=${["indexing", "published"].includes(row.status) ? "notice" : "notice bad"}><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
+  html`<p class=${row.status === "indexing" ? "notice" : "notice bad"}><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
 
 export function Tables() {
   const from = useData("tables?with=lag", 5);

@@ -23,6 +23,9 @@ public interface CommitListener {
     /** Reports how many dead letters the table has, when the publisher starts and after each commit. */
     default void deadLetters(long count) {}
 
+    /** Reports, when the publisher starts, whether something keeps deleted rows in the table's files beyond the erasure deadline. */
+    default void erasureBlocked(boolean isBlocked) {}
+
     default void entered(Stage stage) {}
 
     /** Comes during a long update of the key index, and at the end of each update. */

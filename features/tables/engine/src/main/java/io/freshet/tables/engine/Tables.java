@@ -23,6 +23,7 @@ import io.freshet.tables.engine.index.KeyIndexes;
 import io.freshet.tables.engine.maintenance.ColumnIdCheck;
 import io.freshet.tables.engine.maintenance.ColumnIdRepair;
 import io.freshet.tables.engine.maintenance.DeleteConversion;
+import io.freshet.tables.engine.maintenance.Erasure;
 import io.freshet.tables.engine.maintenance.LostFiles;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.repair.RowExpiry;
@@ -103,6 +104,7 @@ public final class Tables {
         Table table = openOrCreate(warehouse, settings);
         requireFormats(settings, RowLayout.of(table));
         RowExpiry.configure(table, settings.rows());
+        listener.erasureBlocked(!Erasure.obstacle(table).isEmpty());
         WrongColumns.check(table, log, settings.rows());
         new Publisher(
                         table,
@@ -265,9 +267,16 @@ public final class Tables {
     /** Looks after a table and its dead letters; returns what was done by the names of both. MISSING if there is no such table. */
     public static Map<String, TableMaintenance.Done> maintain(
             Warehouse warehouse, TableName name, TableMaintenance.Limits limits) {
+        return maintain(warehouse, name, limits, () -> true);
+    }
+
+    /** @param mayExpire is asked before rows expire, because the table stores its retention only while it is published */
+    public static Map<String, TableMaintenance.Done> maintain(
+            Warehouse warehouse, TableName name, TableMaintenance.Limits limits, BooleanSupplier mayExpire) {
         Table table = warehouse.open(name);
+        boolean expires = RowExpiry.isConfigured(table) && mayExpire.getAsBoolean();
         TableMaintenance maintenance = new TableMaintenance(Clock.system(), Randomness.secure(), limits);
-        return Warehouse.changing(() -> maintain(table, letters(warehouse, name), maintenance));
+        return Warehouse.changing(() -> maintain(table, letters(warehouse, name), maintenance, expires));
     }
 
     /** The same, if the table is there yet. */
@@ -286,13 +295,19 @@ public final class Tables {
     /** The same for a table that is open. */
     static Map<String, TableMaintenance.Done> maintain(
             Table table, DeadLetterTable letters, TableMaintenance maintenance) {
+        return maintain(table, letters, maintenance, true);
+    }
+
+    private static Map<String, TableMaintenance.Done> maintain(
+            Table table, DeadLetterTable letters, TableMaintenance maintenance, boolean expires) {
         Map<String, TableMaintenance.Done> done = new LinkedHashMap<>();
         Rewrites.align(table); // compaction with the columns of another snapshot would lose values
         new ColumnIdRepair(table, Randomness.secure()).run();
+        long expired = 0;
         try {
-            RowExpiry.run(table, letters, maintenance.clock().wallMs(), Randomness.secure());
+            expired = RowExpiry.run(table, letters, maintenance.clock().wallMs(), expires, Randomness.secure());
         } finally { // a problem with the dead letters must not let the table's files accumulate
-            done.put(table.name(), maintenance.run(table, Set.of()));
+            done.put(table.name(), maintenance.run(table, Set.of()).withRowsExpired(expired));
         }
         letters.find().ifPresent(found -> {
             // The newest commit may name a file of letters that is still to be added.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.commit.Checkpoints;
+import io.freshet.tables.engine.maintenance.DeleteManifests;
 import io.freshet.tables.engine.maintenance.Erasure;
 import io.freshet.tables.engine.maintenance.TableMaintenance;
 import io.freshet.tables.engine.rows.PositionDeletes;
@@ -18,9 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.FileInfo;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -96,13 +101,25 @@ class ErasureDeadlineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"positions,2", "positions,3", "keys,2"})
-    void aTombstoneErasesAllVersionsOfItsRow(String deletes, String version) throws IOException {
-        aging.orders.settings.putAll(Map.of("table.deletes", deletes, "table.format.version", version));
+    @CsvSource({"positions,2,none", "positions,3,none", "keys,2,none", "positions,2,v", "positions,3,v"})
+    void aTombstoneErasesAllVersionsOfItsRow(String deletes, String version, String partitioning) throws IOException {
+        aging.orders.settings.putAll(
+                Map.of("table.deletes", deletes, "table.format.version", version, "table.partition.by", partitioning));
         create();
         String orphan = firstFile().location().replace(".parquet", "-orphan.parquet");
         try (OutputStream out = aging.files.newOutputFile(orphan).create()) {
             out.write("secret".getBytes(StandardCharsets.UTF_8));
+        }
+        String manifest = aging.table()
+                .currentSnapshot()
+                .dataManifests(aging.files)
+                .getFirst()
+                .path();
+        try (InputStream in = aging.files.newInputFile(manifest).newStream();
+                OutputStream out = aging.files
+                        .newOutputFile(manifest.replace("-m0", "-m9"))
+                        .create()) {
+            in.transferTo(out);
         }
         put("key-secret", "new-secret");
         put("key-secret", null);
@@ -121,13 +138,44 @@ class ErasureDeadlineTest {
         assertThat(after(21).isErasureDue(aging.table())).isTrue();
         assertThat(maintainAfter(21).erasureObstacle()).isEmpty();
 
-        assertThat(filesWith("secret"))
-                .filteredOn(file -> deletes.equals("positions") || file.endsWith(".parquet"))
-                .isEmpty();
+        assertThat(filesWith("secret")).isEmpty();
+
         assertThat(aging.table().snapshots()).hasSizeGreaterThan(1);
         assertThat(after(100).isErasureDue(aging.table())).isFalse();
         assertThat(aging.orders.rows(aging.warehouse)).hasSize(20);
         assertThat(aging.orders.check(aging.warehouse).findings()).isEmpty();
+    }
+
+    @Test
+    void aManifestKeepsOnlyItsLiveDeleteFiles() throws IOException {
+        aging.orders.settings.put("table.partition.by", "v");
+        create();
+        aging.orders.topic.add(0, "k1", (String) null);
+        put("key-secret", null);
+        Table table = aging.table();
+        FileScanTask secret = StreamSupport.stream(
+                        table.newScan()
+                                .filter(Expressions.equal("v", "old-secret"))
+                                .planFiles()
+                                .spliterator(),
+                        false)
+                .findAny()
+                .orElseThrow();
+        table.newRewrite()
+                .validateFromSnapshot(table.currentSnapshot().snapshotId())
+                .deleteFile(secret.file())
+                .deleteFile(secret.deletes().getFirst())
+                .commit();
+        assertThat(table.currentSnapshot().deleteManifests(table.io()))
+                .anyMatch(one -> one.hasDeletedFiles() && one.hasExistingFiles());
+
+        DeleteManifests.withoutRemovedFiles(table.rewriteManifests(), table).commit();
+
+        assertThat(table.currentSnapshot().deleteManifests(table.io()))
+                .extracting(ManifestFile::path)
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(filesWith("old-secret"));
+        assertThat(aging.orders.rows(aging.warehouse)).hasSize(19);
     }
 
     @Test

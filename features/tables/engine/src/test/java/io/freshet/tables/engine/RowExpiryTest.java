@@ -38,7 +38,7 @@ class RowExpiryTest extends RemovalFixture {
     }
 
     private void expireAfter(int days) {
-        RowExpiry.run(table(), Tables.letters(warehouse, NAME), nowMs + days * DAY_MS, Randomness.secure());
+        RowExpiry.run(table(), Tables.letters(warehouse, NAME), nowMs + days * DAY_MS, true, Randomness.secure());
     }
 
     @ParameterizedTest

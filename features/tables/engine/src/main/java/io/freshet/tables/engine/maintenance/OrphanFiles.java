@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Files in a table's directory that no snapshot references, left by killed writers or rejected commits. */
 final class OrphanFiles {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanFiles.class);
+    private static final Pattern MANIFEST = Pattern.compile("/metadata/[^/]*\\.avro$");
 
     private final Table table;
     private final Set<String> kept = ConcurrentHashMap.newKeySet();
@@ -44,7 +46,7 @@ final class OrphanFiles {
     /**
      * Deletes orphans older than {@code beforeMs}. Newer files may belong to a commit in progress.
      *
-     * @param ownRowsBeforeMs the same for the Parquet files with the table's mark
+     * @param ownRowsBeforeMs the same for manifests, which have column bounds, and for the Parquet files with the table's mark
      * @return the number of deleted files; 0 if the store cannot list files, or if they may belong to another table
      */
     int delete(long beforeMs, long ownRowsBeforeMs) {
@@ -53,8 +55,8 @@ final class OrphanFiles {
         Set<String> old = new HashSet<>();
         try {
             for (FileInfo file : TableFiles.listOwned(table, table::refresh).orElse(List.of())) {
-                boolean hasOwnRows =
-                        file.location().contains(mark) && file.location().endsWith(".parquet");
+                boolean hasOwnRows = MANIFEST.matcher(file.location()).find()
+                        || (file.location().contains(mark) && file.location().endsWith(".parquet"));
                 if (file.createdAtMillis() < (hasOwnRows ? ownRowsBeforeMs : beforeMs)) {
                     old.add(file.location());
                 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.RewriteManifests;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 
@@ -58,7 +59,20 @@ public final class TableMaintenance {
             int manifestsAfter,
             int snapshotsExpired,
             int orphans,
-            String erasureObstacle) {}
+            String erasureObstacle,
+            long rowsExpired) {
+        public Done withRowsExpired(long rows) {
+            return new Done(
+                    filesBefore,
+                    filesAfter,
+                    manifestsBefore,
+                    manifestsAfter,
+                    snapshotsExpired,
+                    orphans,
+                    erasureObstacle,
+                    rows);
+        }
+    }
 
     public TableMaintenance(Clock clock, Randomness randomness, Limits limits) {
         this.clock = clock;
@@ -83,7 +97,7 @@ public final class TableMaintenance {
     private Done run(Table table, Set<String> kept, boolean thins) {
         TableTraits traits = TableTraits.of(table);
         if (traits.isSelfMaintained()) {
-            return new Done(0, 0, 0, 0, countExpired(table, () -> History.expire(table)), 0, "");
+            return new Done(0, 0, 0, 0, countExpired(table, () -> History.expire(table)), 0, "", 0);
         }
         TableFiles.requireExclusive(table);
         Erasure erasure = new Erasure(table, limits.erasureDeadline(), clock);
@@ -91,9 +105,9 @@ public final class TableMaintenance {
         Compaction compaction = new Compaction(table, randomness, limits.fileBytes(), true);
         compaction.run(erases);
         int manifestsBefore = manifests(table);
-        mergeManifests(table, erases);
+        boolean isMerged = mergeManifests(table, erases);
         int manifestsAfter = manifests(table);
-        if (erases && compaction.isComplete()) {
+        if (erases && compaction.isComplete() && isMerged) {
             erasure.rewritten();
         }
         int expired = countExpired(table, () -> {
@@ -111,7 +125,8 @@ public final class TableMaintenance {
                 manifestsAfter,
                 expired,
                 orphans,
-                Erasure.obstacle(table));
+                Erasure.obstacle(table),
+                0);
     }
 
     /** Whether {@link #run} must run now to meet the erasure deadline. Reads no files. */
@@ -123,11 +138,11 @@ public final class TableMaintenance {
     public Done compact(Table table) {
         Compaction compaction = new Compaction(table, randomness, limits.fileBytes(), false);
         compaction.run(false);
-        return new Done(compaction.before(), compaction.after(), 0, 0, 0, 0, "");
+        return new Done(compaction.before(), compaction.after(), 0, 0, 0, 0, "", 0);
     }
 
-    /** The entry of a removed file still has its minimum and maximum values, so an erasure also drops those entries. */
-    private void mergeManifests(Table table, boolean erases) {
+    /** The entry of a removed file still has its minimum and maximum values, so an erasure also drops those entries. False after a conflict. */
+    private boolean mergeManifests(Table table, boolean erases) {
         Snapshot current = table.currentSnapshot();
         Predicate<ManifestFile> isMerged =
                 manifest -> manifest.length() < SMALL_MANIFEST_BYTES || (erases && manifest.hasDeletedFiles());
@@ -137,12 +152,16 @@ public final class TableMaintenance {
                                         .filter(isMerged)
                                         .count()
                                 > MAX_MANIFESTS)) {
-            new MaintenanceCommit(table)
-                    .commit(view -> view.rewriteManifests().rewriteIf(isMerged).clusterBy(DataFile::specId));
+            return new MaintenanceCommit(table).commit(view -> {
+                RewriteManifests rewrite =
+                        view.rewriteManifests().rewriteIf(isMerged).clusterBy(DataFile::specId);
+                return erases ? DeleteManifests.withoutRemovedFiles(rewrite, view) : rewrite;
+            });
         }
+        return true;
     }
 
-    /** The data files that a killed writer has left can have deleted rows too, so by default they do not outlast the deadline. */
+    /** The data files and manifests that a killed writer has left can have deleted rows too, so by default they do not outlast the deadline. */
     private int deleteOrphans(Table table, Set<String> kept, Erasure erasure) {
         long ageMs = limits.orphanAge().toMillis();
         long ownRowsAgeMs = erasure.isTracked() && limits.orphanAge().equals(Limits.DEFAULT_ORPHAN_AGE)

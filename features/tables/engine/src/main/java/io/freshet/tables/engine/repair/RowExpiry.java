@@ -80,6 +80,7 @@ public final class RowExpiry {
     private final Randomness randomness;
     private final long beforeMs;
     private final long overdueMs;
+    private long expiredRows;
 
     private RowExpiry(Corrector corrector, Randomness randomness, long nowMs, long retentionMs) {
         this.corrector = corrector;
@@ -100,23 +101,36 @@ public final class RowExpiry {
         }
     }
 
-    /** Records what other engines have erased, while their snapshots still show it, and then expires rows. */
-    public static void run(Table table, DeadLetterTable letterTable, long nowMs, Randomness randomness) {
+    /**
+     * Records what other engines have erased, while their snapshots still show it, and then expires rows. Returns their number.
+     *
+     * @param expires false if the stored retention may be outdated
+     */
+    public static long run(
+            Table table, DeadLetterTable letterTable, long nowMs, boolean expires, Randomness randomness) {
         Optional<StreamHead> head = CommitStream.recorded(table);
         DeadLetters letters = new DeadLetters(letterTable);
-        long retentionMs = retentionMs(table);
+        long retentionMs = expires ? retentionMs(table) : -1;
         if (head.isEmpty()
                 || (retentionMs < 0 && ForeignDeletes.of(table).isEmpty() && !letters.mayLackSome(head.get()))) {
-            return;
+            return 0;
         }
         if (!TableTraits.of(table).isSelfMaintained()) {
             TableFiles.requireExclusive(table);
         }
         Corrector corrector = new Corrector(table, letters, randomness);
         corrector.begin();
-        if (retentionMs >= 0) {
-            new RowExpiry(corrector, randomness, nowMs, retentionMs).run();
+        if (retentionMs < 0) {
+            return 0;
         }
+        RowExpiry expiry = new RowExpiry(corrector, randomness, nowMs, retentionMs);
+        expiry.run();
+        return expiry.expiredRows;
+    }
+
+    /** Whether the table has stored a retention. */
+    public static boolean isConfigured(Table table) {
+        return retentionMs(table) >= 0;
     }
 
     private static long retentionMs(Table table) {
@@ -145,7 +159,9 @@ public final class RowExpiry {
             if (!batch.collect(position.head().orElseThrow())) {
                 return;
             }
-            if (!batch.commit(position) && ++conflicts < MAX_CONFLICTS) {
+            if (batch.commit(position)) {
+                expiredRows += batch.rows;
+            } else if (++conflicts < MAX_CONFLICTS) {
                 priority.request(); // the publisher of an upsert table has deleted rows of the same files
             }
         }
@@ -196,6 +212,7 @@ public final class RowExpiry {
         private final List<FileScanTask> due = new ArrayList<>();
         private final Set<RowPlace> withdrawn = new HashSet<>();
         private final Recount counts = new Recount();
+        private long rows;
 
         Batch(String commitId) {
             this.commitId = commitId;
@@ -262,7 +279,10 @@ public final class RowExpiry {
             FileRows.read(table, due, shape.schema(), row -> {
                 if (!hasExpired(Origin.of(row).timestampMs())) {
                     kept.add(table, shape, row, 0);
-                } else if (!isUpsert) {
+                    return;
+                }
+                rows++;
+                if (!isUpsert) {
                     counts.skipRow(RowPlace.of(row), RowDigest.of(row, hasFields));
                 }
             });

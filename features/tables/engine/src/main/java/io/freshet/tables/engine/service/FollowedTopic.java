@@ -336,6 +336,11 @@ final class FollowedTopic implements AutoCloseable {
         }
 
         @Override
+        public void erasureBlocked(boolean isBlocked) {
+            meters.erasureBlocked(isBlocked);
+        }
+
+        @Override
         public void conflicted() {
             meters.conflicted();
         }

@@ -41,6 +41,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     private volatile long wholeUpToNs;
     private volatile boolean isPaused;
     private volatile boolean isStalled;
+    private volatile boolean isErasureBlocked;
     private volatile double deadLetters = Double.NaN;
 
     TableMeters(MeterRegistry registry, Clock clock, String topic) {
@@ -91,6 +92,10 @@ final class TableMeters implements CommitListener, AutoCloseable {
                         + "NaN until the broker has opened the table")
                 .tags(tags)
                 .register(registry);
+        Gauge erasure = Gauge.builder("freshet.table.erasure.blocked", this, meters -> meters.isErasureBlocked ? 1 : 0)
+                .description("1 if deleted rows stay in the table's files beyond the erasure deadline")
+                .tags(tags)
+                .register(registry);
         all = List.of(
                 rows,
                 skipped,
@@ -103,7 +108,8 @@ final class TableMeters implements CommitListener, AutoCloseable {
                 age,
                 paused,
                 stalled,
-                letters);
+                letters,
+                erasure);
     }
 
     private Counter counter(String name, String meaning, Tags tags) {
@@ -150,6 +156,11 @@ final class TableMeters implements CommitListener, AutoCloseable {
     @Override
     public void deadLetters(long count) {
         deadLetters = (double) count;
+    }
+
+    @Override
+    public void erasureBlocked(boolean isBlocked) {
+        isErasureBlocked = isBlocked;
     }
 
     @Override

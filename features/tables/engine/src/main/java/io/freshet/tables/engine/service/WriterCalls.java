@@ -70,6 +70,8 @@ public final class WriterCalls {
 
         void deadLetters(long round, long count);
 
+        void erasureBlocked(long round, boolean isBlocked);
+
         void indexing(long round, IndexProgress progress);
 
         void entered(long round, Stage stage);

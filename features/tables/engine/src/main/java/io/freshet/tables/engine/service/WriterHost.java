@@ -131,6 +131,11 @@ final class WriterHost implements WriterCalls.OfServer {
     }
 
     @Override
+    public void erasureBlocked(long round, boolean isBlocked) {
+        find(round).listener.erasureBlocked(isBlocked);
+    }
+
+    @Override
     public void conflicted(long round) {
         find(round).listener.conflicted();
     }

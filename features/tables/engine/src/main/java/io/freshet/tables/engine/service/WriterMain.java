@@ -179,6 +179,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         }
 
         @Override
+        public void erasureBlocked(boolean isBlocked) {
+            server.erasureBlocked(number, isBlocked);
+        }
+
+        @Override
         public void conflicted() {
             server.conflicted(number);
         }
