@@ -33,7 +33,8 @@ def read(table):
     rows = table.scan().to_arrow().to_pylist(maps_as_pydicts="strict")
     current = table.current_snapshot()
     published = current.snapshot_id if current and current.summary["freshet.topic-id"] else 0
-    return {"snapshot": published, "schema": json.loads(table.schema().model_dump_json()), "rows": rows}
+    schema = json.loads(table.schema().model_dump_json())
+    return {"snapshot": published, "schema": schema, "rows": rows, "properties": table.properties}
 
 
 def delete(table, column, value):

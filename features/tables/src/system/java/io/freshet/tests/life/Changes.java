@@ -35,6 +35,14 @@ final class Changes {
             return;
         }
         life.table.set("table.column.types", declaration);
+        LiveTable.patiently()
+                .until(() -> life.table
+                        .read()
+                        .properties()
+                        .path("freshet.column-types")
+                        .asText()
+                        .replace(" ", "")
+                        .contains(declaration));
         if (way == 1) {
             life.repairs.rewrite();
         }

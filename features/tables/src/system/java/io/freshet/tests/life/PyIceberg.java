@@ -16,7 +16,7 @@ final class PyIceberg implements AutoCloseable {
     private final Process process;
 
     /** @param snapshotId 0 if the snapshot is PyIceberg's own, which has no offsets to roll back to */
-    record Contents(long snapshotId, Column schema, List<JsonNode> rows) {}
+    record Contents(long snapshotId, Column schema, List<JsonNode> rows, JsonNode properties) {}
 
     PyIceberg(Path logFile) throws IOException {
         process = new ProcessBuilder(PYTHON.toString(), "-B", "clients/serve_iceberg.py")
@@ -30,7 +30,8 @@ final class PyIceberg implements AutoCloseable {
         return new Contents(
                 result.path("snapshot").asLong(),
                 new Column(result.path("schema")),
-                result.path("rows").valueStream().toList());
+                result.path("rows").valueStream().toList(),
+                result.path("properties"));
     }
 
     synchronized JsonNode call(String http, String table, String action, Object... arguments) throws IOException {

@@ -32,6 +32,7 @@ import io.freshet.tables.engine.rows.ColumnFormat;
 import io.freshet.tables.engine.rows.KeyColumns;
 import io.freshet.tables.engine.rows.RowLayout;
 import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.shape.ConfiguredArrangement;
 import io.freshet.tables.engine.split.PartWriter;
 import io.freshet.tables.engine.split.WriteResult;
 import io.freshet.tables.engine.split.WriteTask;
@@ -104,6 +105,7 @@ public final class Tables {
         Table table = openOrCreate(warehouse, settings);
         requireFormats(settings, RowLayout.of(table));
         RowExpiry.configure(table, settings.rows());
+        ConfiguredArrangement.storeDeclarations(table, settings.rows());
         listener.erasureBlocked(!Erasure.obstacle(table).isEmpty());
         WrongColumns.check(table, log, settings.rows());
         new Publisher(

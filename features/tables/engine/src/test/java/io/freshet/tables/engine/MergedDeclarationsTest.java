@@ -62,6 +62,22 @@ class MergedDeclarationsTest {
     }
 
     @Test
+    void aDeclarationOutlivesItsSettingWithoutRecordsInBetween() {
+        try (AgingTable aging = new AgingTable(Map.of())) {
+            aging.orders.topic.add(0, "k", "{\"id\":1}");
+            aging.round();
+            aging.orders.settings.put("table.column.types", "price:decimal(9,2)");
+            aging.round();
+            aging.orders.settings.put("table.column.types", "title:string");
+            aging.orders.topic.add(0, "k", "{\"price\":1}");
+
+            aging.round();
+
+            assertThat(aging.table().schema().findType("price")).hasToString("decimal(9, 2)");
+        }
+    }
+
+    @Test
     void combinedSettingsKeepTheirRemovals() {
         table.updateProperties()
                 .set(DeclaredTypes.PROPERTY, "a:json, b:json, c:json")

@@ -49,6 +49,16 @@ public record ConfiguredArrangement(
                 settings.excludedFields());
     }
 
+    /** Stores them without waiting for records, because the next value of the setting may no longer have them. */
+    public static void storeDeclarations(Table table, RowSettings settings) {
+        settings.columnTypes()
+                .map(types -> types.mergedInto(table).text())
+                .filter(text -> !text.equals(table.properties().get(DeclaredTypes.PROPERTY)))
+                .ifPresent(text -> table.updateProperties()
+                        .set(DeclaredTypes.PROPERTY, text)
+                        .commit());
+    }
+
     @Override
     public Set<String> timeColumns() {
         return partitionBy.stream()
