@@ -6,6 +6,9 @@ import io.freshet.common.FreshetException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Transaction;
@@ -24,6 +27,8 @@ import org.apache.iceberg.types.Types.StructType;
  * @param after the columns in the end, and {@code spec}, the partitions
  */
 public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangement, Schema after, PartitionSpec spec) {
+    private static final int ATTEMPTS = 5;
+
     /**
      * @param columns after it; new ones have numbers below 0
      * @param names of these columns
@@ -52,7 +57,29 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
         if (!isSame) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The columns of " + transaction.table().name() + " were modified concurrently");
+                    "The columns of " + transaction.table().name() + " were modified concurrently; retry the operation",
+                    new Conflict());
+        }
+    }
+
+    private static final class Conflict extends RuntimeException {
+        Conflict() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Runs a repair again if a publisher has changed the columns meanwhile. That error precedes any commit. */
+    public static <T> T retryingConflicts(Supplier<T> repair) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return repair.get();
+            } catch (FreshetException e) {
+                if (attempt == ATTEMPTS
+                        || Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                                .noneMatch(Conflict.class::isInstance)) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.batch.Trial;
+import io.freshet.tables.engine.columns.SchemaChange;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.Marks;
@@ -93,6 +94,11 @@ public final class Backfill {
      * @return empty if it was stopped
      */
     public Optional<Done> run(
+            TopicLog log, LogPoint from, LogPoint to, BooleanSupplier isStopped, Consumer<Progress> listener) {
+        return SchemaChange.retryingConflicts(() -> replace(log, from, to, isStopped, listener));
+    }
+
+    private Optional<Done> replace(
             TopicLog log, LogPoint from, LogPoint to, BooleanSupplier isStopped, Consumer<Progress> listener) {
         corrector.begin();
         abort(table, letterTable);

@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.tables.engine.batch.RowBatch;
 import io.freshet.tables.engine.batch.Trial;
+import io.freshet.tables.engine.columns.SchemaChange;
 import io.freshet.tables.engine.commit.Correction;
 import io.freshet.tables.engine.commit.ProgressChange;
 import io.freshet.tables.engine.commit.TableChange;
@@ -66,6 +67,10 @@ public final class Replay {
      * @param topic opens the topic, which only an upsert table or one with excluded fields needs
      */
     public Done run(DeadLetterFilter filter, Supplier<TopicLog> topic) {
+        return SchemaChange.retryingConflicts(() -> replay(filter, topic));
+    }
+
+    private Done replay(DeadLetterFilter filter, Supplier<TopicLog> topic) {
         String commitId = randomness.nextUuid().toString();
         if (KeyColumns.of(table).isPresent()) {
             try (TopicLog log = topic.get()) {
