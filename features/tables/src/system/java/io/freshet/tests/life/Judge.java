@@ -97,7 +97,9 @@ record Judge(Plan plan, Model model, ColumnRules rules, LiveTable table) {
         boolean agrees = verify.code() == (hasLetters || isOutdated ? 1 : 0)
                 && findings.stream().anyMatch(LETTERS) == hasLetters
                 && findings.stream().anyMatch(OUTDATED) == isOutdated
-                && findings.stream().allMatch(LETTERS.or(OUTDATED));
+                && findings.stream()
+                        .allMatch(LETTERS.or(OUTDATED)
+                                .or(finding -> model.hasErasures() && finding.startsWith("Another engine has")));
         if (!agrees) {
             throw new AssertionError("The table equals the model, but verify exits with " + verify.code() + ": "
                     + verify.errors() + findings);

@@ -93,6 +93,35 @@ class DroppedColumnsTest extends ExclusionFixture {
     }
 
     @Test
+    void aRollbackPastAWideningDoesNotRestoreIt() throws IOException {
+        publish("{'price':1,'email':'a'}");
+        long before = table().currentSnapshot().snapshotId();
+        publish("{'price':2.5,'email':'b'}");
+        table().updateSchema().deleteColumn("email").commit();
+
+        Tables.rollBack(warehouse, PublishedTopic.NAME, before);
+        assertThat(table().schema().findField("email")).isNull();
+        publish();
+
+        assertThat(rows()).containsExactly("0/0 [price=1.0]", "0/1 [price=2.5]");
+        assertValid();
+    }
+
+    @Test
+    void aRollbackPastARewriteKeepsTheDeclarations() {
+        publish("{'price':1}");
+        long before = table().currentSnapshot().snapshotId();
+        set("column.types", "tags:json");
+        rewrite();
+        orders.settings.remove("table.column.types");
+
+        Tables.rollBack(warehouse, PublishedTopic.NAME, before);
+        publish("{'tags':[1]}");
+
+        assertThat(table().schema().findType("tags")).hasToString("string");
+    }
+
+    @Test
     void theColumnsThatARollbackOfARewriteRemovesAreNotDropped() throws IOException {
         publish("{'price':1}");
         long before = table().currentSnapshot().snapshotId();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.freshet.tables.engine.store.StoredJson;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.UpdateSchema;
 
 /**
  * The columns that other engines have dropped. An engine can remove the earlier schemas at any time, so each commit stores the table's
@@ -106,6 +108,31 @@ public record DroppedColumns(Map<String, Set<String>> fields, boolean isInDigest
     public static Map<String, String> afterRewrite(Table table, Table draft) {
         boolean hasNewRows = NOTHING_KNOWN.equals(draft.properties().get(KNOWN_PROPERTY));
         return of(hasNewRows ? draft : table).properties(draft);
+    }
+
+    /** Drops the columns of these fields from an earlier definition of the table, except those that it is partitioned or sorted by. */
+    public void dropFrom(Table earlier) {
+        if (fields.isEmpty()) {
+            return;
+        }
+        Map<Integer, String> paths = FieldPaths.of(earlier.schema(), ColumnAliases.of(earlier));
+        Set<Integer> sources = new HashSet<>();
+        earlier.spec().fields().forEach(field -> sources.add(field.sourceId()));
+        earlier.sortOrder().fields().forEach(field -> sources.add(field.sourceId()));
+        List<String> columns = paths.entrySet().stream()
+                .filter(column -> fields.containsKey(column.getValue()))
+                .filter(column -> sources.stream()
+                        .noneMatch(id -> FieldPaths.isWithin(paths.getOrDefault(id, ""), column.getValue())))
+                .map(column -> earlier.schema().findColumnName(column.getKey()))
+                .toList();
+        if (!columns.isEmpty()) {
+            UpdateSchema update = earlier.updateSchema();
+            columns.forEach(update::deleteColumn);
+            update.commit();
+        }
+        DroppedColumns all =
+                new DroppedColumns(fields, isInDigests || stored(earlier).isInDigests || !columns.isEmpty());
+        earlier.updateProperties().set(PROPERTY, DROPPED.text(all)).commit();
     }
 
     private Map<String, String> properties(Table table) {

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.commit;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.tables.engine.columns.ColumnAliases;
+import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.DroppedColumns;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,6 +92,7 @@ public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<Dat
         next.setProperties(DroppedColumns.afterRewrite(
                 DraftTable.of(table, base).table(), DraftTable.of(table, draft).table()));
         changed.remove(DroppedColumns.KNOWN_PROPERTY); // a rollback removes it
+        changed.remove(DeclaredTypes.PROPERTY); // later declarations are added to it
         Rewrites.record(next, base, commitId, changed);
         return next.build();
     }

@@ -129,7 +129,7 @@ public final class Rewrites {
     private static void commit(Table table, TableMetadata base, TableMetadata next) {
         try {
             if (!next.changes().isEmpty()) {
-                DraftTable.operations(table).commit(base, next);
+                DraftTable.operations(table).commit(base, withoutDroppedColumns(table, base, next));
             }
         } catch (CommitFailedException | CommitStateUnknownException e) {
             throw new FreshetException(
@@ -138,6 +138,16 @@ public final class Rewrites {
                             + "; retry the operation",
                     e);
         }
+    }
+
+    /** The schema from before a rewrite still has the columns that were dropped since. */
+    private static TableMetadata withoutDroppedColumns(Table table, TableMetadata base, TableMetadata next) {
+        if (next.currentSchemaId() == base.currentSchemaId()) {
+            return next;
+        }
+        DraftTable draft = DraftTable.of(table, next);
+        DroppedColumns.of(DraftTable.of(table, base).table()).dropFrom(draft.table());
+        return draft.current();
     }
 
     private static TableMetadata aligned(TableMetadata table, List<Snapshot> ancestors) {
