@@ -95,7 +95,7 @@ class StalledTablesST {
     /** Each empty element becomes a struct with 400 slots. */
     private void aRecordExhaustsTheHeap() throws Exception {
         String wide = IntStream.range(0, 400).mapToObj(i -> "\"f" + i + "\":1").collect(Collectors.joining(","));
-        createTable("large", Map.of());
+        createTable("large", Map.of("table.json.mismatches", "reject"));
         send("large", "{\"id\":1}", "{\"list\":[{" + wide + "}" + ",{}".repeat(300_000) + "]}", "{\"id\":2}");
         send("healthy", "{\"id\":2}");
         awaitRows("healthy", 2);
