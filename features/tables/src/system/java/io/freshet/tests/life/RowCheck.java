@@ -83,7 +83,7 @@ final class RowCheck {
     private boolean fits(Cell cell) {
         JsonNode value = cell.expected();
         String field = cell.field().path();
-        if (cell.column().kind().equals("string") && rules.wasDeclaredFor(field, record)) {
+        if (cell.column().kind().equals("string") && !isElement(cell) && rules.wasDeclaredFor(field, record)) {
             return true;
         }
         if (!Json.hasScalar(value)) {
@@ -131,10 +131,14 @@ final class RowCheck {
         }
     }
 
+    /** A declaration of a list or map does not apply to its elements. */
+    private static boolean isElement(Cell cell) {
+        return cell.path().endsWith("]");
+    }
+
     private boolean isJsonText(Cell cell) {
         String declared = rules.declaredType(cell.field().path());
-        boolean isElement = cell.path().endsWith("]");
-        return !isElement
+        return !isElement(cell)
                 && (declared.equals("json")
                         || (declared.equals("string") && !cell.expected().isTextual()));
     }
