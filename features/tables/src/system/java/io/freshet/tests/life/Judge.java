@@ -3,6 +3,7 @@ package io.freshet.tests.life;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.tests.kit.Command;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ record Judge(Plan plan, Model model, ColumnRules rules, LiveTable table) {
     /** Waits until all records are published. Returns the ID of the snapshot that it has accepted. */
     long check() throws Exception {
         table.awaitPublished();
-        PyIceberg.Contents contents = table.read();
+        PyIceberg.Contents contents = readWidened();
         try {
             checkRows(contents);
             checkDeadLetters();
@@ -39,6 +40,22 @@ record Judge(Plan plan, Model model, ColumnRules rules, LiveTable table) {
         }
         checkVerdict();
         return contents.snapshotId();
+    }
+
+    /** A repair keeps a fraction in {@code _exact}, and the publisher's next round widens its column. */
+    private PyIceberg.Contents readWidened() throws IOException {
+        long endNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (true) {
+            PyIceberg.Contents contents = table.read();
+            try {
+                checkRows(contents);
+                return contents;
+            } catch (AssertionError difference) {
+                if (!difference.toString().contains("belongs in its long column") || System.nanoTime() > endNanos) {
+                    return contents;
+                }
+            }
+        }
     }
 
     private void checkRows(PyIceberg.Contents contents) {
