@@ -73,10 +73,14 @@ class JsonMismatchesTest {
     }
 
     private void rewrite(Map<String, String> settings) {
+        rewrite(settings, true);
+    }
+
+    private void rewrite(Map<String, String> settings, boolean settles) {
         assertThat(new Rewrite(warehouse, "orders", PublishedTopic.NAME, settings, Randomness.secure())
                         .run(orders.topic.open(), new Rewrite.Accepted(false, false, false), () -> false, _ -> {}))
                 .isPresent();
-        assertThat(advice()).isEmpty();
+        assertThat(advice().isEmpty()).as(advice()).isEqualTo(settles);
     }
 
     private static String object(String prefix, int from, int to, String value) {
@@ -114,6 +118,19 @@ class JsonMismatchesTest {
         orders.topic.deleteBefore(0, 2);
         rewrite(orders.settings);
         assertThat(rows()).containsExactly("{n=1}", "{}");
+    }
+
+    @Test
+    void aRewrittenFractionWidensAColumnThatHasOtherMismatches() throws IOException {
+        orders.settings.put("table.json.mismatches", "reject");
+        publish("{'p':1}");
+        publish("{'p':[2]}", "{'p':2.5}");
+        orders.settings.put("table.json.mismatches", "keep");
+        rewrite(orders.settings, false);
+
+        publish();
+
+        assertThat(rows()).containsExactly("{p=1.0}", "{_exact={p=[2]}}", "{p=2.5}");
     }
 
     @Test

@@ -36,17 +36,21 @@ public record ColumnAliases(
     private static final StoredJson<Integer> EXACT = new StoredJson<>("freshet.exact-column", new TypeReference<>() {});
     private static final StoredJson<Map<String, ValueKind>> MISMATCHES =
             new StoredJson<>("freshet.mismatched-fields", new TypeReference<>() {});
+    private static final StoredJson<Map<String, ValueKind>> NUMBERS =
+            new StoredJson<>("freshet.mismatched-numbers", new TypeReference<>() {});
     public static final String OLD_VALUES = "#old values of ";
 
     /** The table properties that refer to column ids. */
-    public static final Set<String> PROPERTIES = Set.of(NAMES.name(), FIELDS.name(), EXACT.name(), MISMATCHES.name());
+    public static final Set<String> PROPERTIES =
+            Set.of(NAMES.name(), FIELDS.name(), EXACT.name(), MISMATCHES.name(), NUMBERS.name());
 
     public static ColumnAliases of(Table table) {
         return new ColumnAliases(
                 NAMES.of(table).orElse(Map.of()),
                 FIELDS.of(table).orElse(Map.of()),
                 EXACT.of(table).orElse(0),
-                new Mismatches(MISMATCHES.of(table).orElse(Map.of())));
+                new Mismatches(
+                        MISMATCHES.of(table).orElse(Map.of()), NUMBERS.of(table).orElse(Map.of())));
     }
 
     Set<String> of(int column) {
@@ -165,6 +169,8 @@ public record ColumnAliases(
                 EXACT.name(),
                 EXACT.text(exactColumn),
                 MISMATCHES.name(),
-                MISMATCHES.text(mismatches.byPath()));
+                MISMATCHES.text(mismatches.byPath()),
+                NUMBERS.name(),
+                NUMBERS.text(mismatches.numbers()));
     }
 }

@@ -2,15 +2,17 @@
 package io.freshet.tables.engine.columns;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** What filling one record has found out about the columns of its fields, by the paths of {@link Mismatches}. Used by one thread. */
 public final class FieldFindings {
     private final Map<String, ValueKind> mismatches = new LinkedHashMap<>();
+    private final Map<String, ValueKind> numbers = new LinkedHashMap<>();
     private final Map<String, ValueKind> widerNumbers = new LinkedHashMap<>();
 
     void mismatch(String path, ValueKind kind) {
-        mismatches.merge(path, kind, ValueKind::and);
+        (kind.isNumber() ? numbers : mismatches).merge(path, kind, ValueKind::and);
     }
 
     void widerNumber(String path, ValueKind kind) {
@@ -26,8 +28,10 @@ public final class FieldFindings {
     public Columns addTo(Columns columns) {
         Mismatches known = columns.names().mismatches();
         Mismatches all = known;
-        for (Map.Entry<String, ValueKind> one : mismatches.entrySet()) {
-            all = all.with(one.getKey(), one.getValue());
+        for (Map<String, ValueKind> kinds : List.of(mismatches, numbers)) {
+            for (Map.Entry<String, ValueKind> one : kinds.entrySet()) {
+                all = all.with(one.getKey(), one.getValue());
+            }
         }
         return all.equals(known)
                 ? columns
@@ -35,11 +39,12 @@ public final class FieldFindings {
     }
 
     public boolean isEmpty() {
-        return mismatches.isEmpty() && widerNumbers.isEmpty();
+        return mismatches.isEmpty() && numbers.isEmpty() && widerNumbers.isEmpty();
     }
 
     void clear() {
         mismatches.clear();
+        numbers.clear();
         widerNumbers.clear();
     }
 }

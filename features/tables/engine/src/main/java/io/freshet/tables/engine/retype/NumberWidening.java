@@ -62,8 +62,7 @@ public final class NumberWidening {
             return;
         }
         Map<String, ValueKind> numbers =
-                new HashMap<>(ColumnAliases.of(table).mismatches().byPath());
-        numbers.values().removeIf(kind -> !kind.isNumber());
+                new HashMap<>(ColumnAliases.of(table).mismatches().numbers());
         pending.forEach((path, kind) -> numbers.merge(path, kind, ValueKind::and));
         if (numbers.isEmpty()) {
             return;
