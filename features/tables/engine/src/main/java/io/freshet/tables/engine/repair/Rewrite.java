@@ -9,6 +9,7 @@ import io.freshet.tables.engine.PublishSettings;
 import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TableName;
 import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.columns.SchemaChange;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.CommitPriority;
 import io.freshet.tables.engine.commit.CommitStream;
@@ -131,6 +132,10 @@ public final class Rewrite {
 
     /** Reads the topic and the table, and changes nothing. Empty if it was stopped. */
     public Optional<Plan> plan(TopicLog log, BooleanSupplier isStopped) {
+        return SchemaChange.retryingConflicts(() -> survey(log, isStopped));
+    }
+
+    private Optional<Plan> survey(TopicLog log, BooleanSupplier isStopped) {
         Optional<StreamHead> head = new CommitStream(table).read().head();
         if (head.isEmpty()) {
             return Optional.of(new Plan(WrongColumns.of(table, settings.rows()), 0, 0, 0));
@@ -177,7 +182,8 @@ public final class Rewrite {
         Claim claim = Claim.take(table, randomness.nextUuid().toString());
         try {
             for (int draft = 0; draft < DRAFTS && !isStopped.getAsBoolean(); draft++) {
-                Optional<Done> done = attempt(log, claim, accepted, isStopped, listener);
+                Optional<Done> done =
+                        SchemaChange.retryingConflicts(() -> attempt(log, claim, accepted, isStopped, listener));
                 if (done.isPresent()) {
                     return done;
                 }
