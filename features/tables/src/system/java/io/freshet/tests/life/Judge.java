@@ -89,7 +89,6 @@ record Judge(Plan plan, Model model, ColumnRules rules, LiveTable table) {
                 .toList();
         try {
             LiveTable.patiently()
-                    .atMost(Duration.ofSeconds(20))
                     .until(
                             () -> table.readDeadLetters().stream()
                                     .map(row -> Sent.Place.of(row).toString())
