@@ -111,6 +111,9 @@ public final class FreshetVersion {
     /** The table settings for mismatched JSON values, excluded fields and row retention, which earlier releases do not apply. */
     public static final short TABLE_LIMITS = TAGGED_FIELDS;
 
+    /** ACLs that apply only to the topics and groups of a cluster link, which earlier releases would apply to all. */
+    public static final short SCOPED_ACLS = TAGGED_FIELDS;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, TAGGED_FIELDS);
 

@@ -81,7 +81,7 @@ final class AuthorizerWiring {
         } else if (permissions instanceof AclPermissions authorizer) {
             CompletableFuture<Void> reported = new CompletableFuture<>();
             node.addListener((delta, image) -> {
-                authorizer.onChange(delta, image);
+                authorizer.onChange(delta, image, node.links());
                 reported.complete(null);
             });
             loaded = node.ready().thenCompose(ready -> reported).thenRun(authorizer::loaded);

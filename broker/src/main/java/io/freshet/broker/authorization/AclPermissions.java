@@ -4,6 +4,7 @@ package io.freshet.broker.authorization;
 import io.freshet.broker.api.AuditLog;
 import io.freshet.broker.api.Permissions;
 import io.freshet.common.runtime.Clock;
+import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.Caller;
 import java.util.ArrayList;
@@ -24,7 +25,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.security.authorizer.AclEntry;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -36,11 +36,14 @@ import org.apache.kafka.server.config.ServerConfigs;
  * throws AuthorizerNotReadyException for all others. Safe for use by many threads; changes come on the metadata thread.
  */
 public final class AclPermissions implements Permissions, MetadataNode.ImageListener {
-    private final StandardAuthorizer authorizer = new StandardAuthorizer();
+    private final ScopedAuthorizer authorizer;
     private final DenialLogLimiter denials;
     private final Predicate<Caller> isSelf;
     /** The metadata thread's: the ACLs that the authorizer has. */
     private final Set<Uuid> present = new HashSet<>();
+
+    private CatalogEntries links = CatalogEntries.NONE;
+    private AclScopes scopes = new AclScopes(links);
 
     /** @param configs has {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found} */
     public AclPermissions(Map<String, ?> configs, Clock clock) {
@@ -51,8 +54,7 @@ public final class AclPermissions implements Permissions, MetadataNode.ImageList
     public AclPermissions(Map<String, ?> configs, Predicate<Caller> isSelf, Clock clock) {
         this.isSelf = isSelf;
         this.denials = new DenialLogLimiter(clock);
-        authorizer.withPluginMetrics(new NoOpPluginMetrics());
-        authorizer.configure(configs);
+        authorizer = new ScopedAuthorizer(configs);
     }
 
     /** All ACLs that were committed when this node started are there. */
@@ -65,6 +67,24 @@ public final class AclPermissions implements Permissions, MetadataNode.ImageList
     public Optional<Plugin<Authorizer>> plugin() {
         return Optional.of(
                 Plugin.<Authorizer>wrapInstance(authorizer, null, ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG));
+    }
+
+    /** @param latest the entries of cluster links, which limit the ACLs that the links have copied */
+    public void onChange(MetadataDelta delta, MetadataImage image, CatalogEntries latest) {
+        boolean haveAclsChanged = delta.aclsDelta() != null;
+        if (!latest.equals(links)) {
+            links = latest;
+            scopes = new AclScopes(latest);
+        } else if (!haveAclsChanged) {
+            return;
+        }
+        if (scopes.links().isEmpty()) {
+            onChange(delta, image);
+            authorizer.use(scopes, Map.of(), haveAclsChanged);
+        } else {
+            authorizer.use(scopes, image.acls().acls(), haveAclsChanged);
+            onChange(delta, image);
+        }
     }
 
     /** In the order in which they were made, so that a DENY is never missing while a later ALLOW holds. */

@@ -10,6 +10,7 @@ import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.MemoryCluster;
 import io.freshet.broker.fake.MemoryPartitionLogs;
 import io.freshet.common.runtime.Clock;
+import io.freshet.metadata.CatalogEntries;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
@@ -52,10 +54,37 @@ class AclPermissionsTest {
     private final MemoryCluster cluster = new MemoryCluster(1, partitions);
     private final AclPermissions permissions = new AclPermissions(Map.of("super.users", "User:root"), Clock.system());
     private final FakeRequest ann = request("ann");
+    private volatile CatalogEntries links = CatalogEntries.NONE;
 
     @AfterEach
     void close() {
         partitions.close();
+    }
+
+    @Test
+    void aLinksAclAppliesOnlyToItsTopicsUntilItIsReleased() {
+
+        cluster.addListener((delta, image) -> permissions.onChange(delta, image, links));
+        permissions.loaded();
+        acl("own", PatternType.LITERAL, AclPermissionType.ALLOW);
+        acl("t", PatternType.PREFIXED, AclPermissionType.ALLOW);
+        String fingerprint = AclScopes.fingerprint(permissions.acls(cluster.image(), AclBindingFilter.ANY).stream()
+                .filter(acl -> acl.pattern().name().equals("t"))
+                .findAny()
+                .orElseThrow());
+        links = links.with("made/old/acls-scoped/0", fingerprint)
+                .with("topic/t1", "{\"link\":\"old\"}")
+                .with("topic/t2", "{\"link\":\"old\"}")
+                .with("topic/t3", "{\"link\":\"other\"}");
+        acl("t2", PatternType.LITERAL, AclPermissionType.DENY);
+        assertThat(Stream.of("own", "t1", "t2", "t3", "t4").filter(topic -> mayRead(ann, topic)))
+                .containsExactly("own", "t1");
+
+        links = CatalogEntries.NONE;
+        acl("t3", PatternType.LITERAL, AclPermissionType.DENY);
+
+        assertThat(Stream.of("own", "t1", "t2", "t3", "t4").filter(topic -> mayRead(ann, topic)))
+                .containsExactly("own", "t1", "t4");
     }
 
     @Test

@@ -2,7 +2,6 @@
 package io.freshet.tests;
 
 import static io.freshet.tests.link.LinkCommandLine.eventually;
-import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
@@ -18,6 +17,7 @@ import io.freshet.command.client.BrokerCommands;
 import io.freshet.link.admin.LinkReport;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.CutoverResult;
+import io.freshet.link.cutover.Gate;
 import io.freshet.link.cutover.GateResult;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
@@ -28,17 +28,17 @@ import io.freshet.tests.link.LinkCommandLine;
 import io.freshet.tests.link.LinkedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -50,7 +50,6 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,60 +103,71 @@ class LinkAccessST {
     }
 
     @Test
-    void movedClientsOutliveEveryFenceUntilTheyAreRevokedHere() throws Exception {
+    void movedClientsOutliveAFenceButNoRevocation() throws Exception {
         String topic = source.createTopic("moved", 1, Map.of());
         AclBinding write = acl(ALLOW, "alice", WRITE, TOPIC, topic);
-        AclBinding[] all = {write, acl(ALLOW, "alice", READ, TOPIC, topic), acl(ALLOW, "alice", READ, GROUP, "shop")};
-        copy(topic, all);
+        copy(topic, write, acl(ALLOW, "*", WRITE, TOPIC, topic), acl(DENY, "eve", WRITE, TOPIC, topic));
         eventually(() -> write("alice", topic));
+        String bootstrap = PasswordServer.plainAddress(freshet);
+        assertThat(gate("fence", bootstrap, topic))
+                .contains(
+                        "User:* can still write",
+                        "--add --deny-principal User:alice --deny-principal User:freshet-fence:User:alice --operation Write --topic "
+                                + topic)
+                .doesNotContain("User:eve");
+        assertThat(gate(bootstrap, topic)).as("an exception to a wildcard").isEmpty();
 
-        add(source.admin(), acl(DENY, "alice", WRITE, TOPIC, topic), acl(DENY, "alice", DESCRIBE, TOPIC, topic));
-        awaitNote("is not copied", "--add --deny-principal User:alice --operation Write", topic);
+        remove(source.admin(), acl(ALLOW, "*", WRITE, TOPIC, topic));
+        add(
+                source.admin(),
+                acl(DENY, "freshet-fence:User:alice", WRITE, TOPIC, topic),
+                acl(DENY, "alice", WRITE, TOPIC, topic));
+        eventually(() -> assertThat(gate("fence", bootstrap, topic)).isEmpty());
         write("alice", topic);
-        remove(source.admin(), all);
-        awaitNote("is kept here", "--remove --allow-principal User:alice --operation Write", topic);
-        assertThat(gate(PasswordServer.plainAddress(freshet), topic)).isEmpty();
-        write("alice", topic);
-        Map<String, Object> settings = client("alice");
-        settings.putAll(Map.of("group.id", "shop", "auto.offset.reset", "earliest"));
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(topic));
-            assertThat(consumer.poll(Duration.ofSeconds(60))).isNotEmpty();
-        }
 
-        remove(admin, write);
-        eventually(() -> assertThat(link.run("status").output())
-                .doesNotContain("--allow-principal User:alice --operation Write"));
-        assertThatThrownBy(() -> write("alice", topic)).hasCauseInstanceOf(AuthorizationException.class);
+        remove(source.admin(), write);
+        eventually(
+                () -> assertThatThrownBy(() -> write("alice", topic)).hasCauseInstanceOf(AuthorizationException.class));
     }
 
+    /** It has its own link, whose migration ends. */
     @Test
-    void aFenceBeforeTheFirstCopyIsReported() throws Exception {
-        String denied = source.createTopic("denied", 1, Map.of());
-        String removed = source.createTopic("removed", 1, Map.of());
-        String shared = source.createTopic("shared", 1, Map.of());
-        AclBinding exception = acl(DENY, "eve", WRITE, TOPIC, shared);
-        copy(
-                denied + "|" + removed + "|" + shared,
-                acl(ALLOW, "eve", WRITE, TOPIC, denied),
-                acl(DENY, "eve", WRITE, TOPIC, denied),
-                acl(ALLOW, "link", WRITE, TOPIC, removed),
-                acl(ALLOW, "*", WRITE, TOPIC, shared),
-                exception);
+    void aPrefixedAclAppliesToOtherTopicsOnlyAfterTheMigration() throws Exception {
+        String linked = source.createTopic("pay-linked", 1, Map.of());
+        admin.createTopics(List.of(new NewTopic("pay-own", 1, (short) 1))).all().get();
+        AclBinding prefixed = new AclBinding(
+                new ResourcePattern(TOPIC, "pay-", PatternType.PREFIXED),
+                new AccessControlEntry("User:alice", "*", WRITE, ALLOW));
+        add(source.admin(), prefixed);
+        BrokerCommands commands = new BrokerCommands(Map.of("bootstrap.servers", PasswordServer.plainAddress(freshet)));
+        commands.run(
+                LinkRequests.encode("create", new LinkRequests.Connect("pay", source.bootstrap(), null, null)),
+                LinkRequests.Changed.class);
+        commands.run(
+                LinkRequests.encode(
+                        "add",
+                        new LinkRequests.Add("pay", new Link.Selection(List.of(linked), List.of(), true, false))),
+                LinkRequests.Changed.class);
+        BiFunction<String, Set<Gate>, CutoverResult> run = (command, accepted) -> commands.run(
+                LinkRequests.encode(command, new LinkRequests.Move("pay", List.of(), 0, accepted, false, true)),
+                CutoverResult.class);
 
-        awaitNote(removed, "No ACL allows a producer");
-        awaitNote("A copied DENY", "--remove --deny-principal User:eve", shared);
-        assertThatThrownBy(() -> write("eve", denied)).hasCauseInstanceOf(AuthorizationException.class);
-        assertThatThrownBy(() -> write("eve", shared)).hasCauseInstanceOf(AuthorizationException.class);
-        String bootstrap = PasswordServer.plainAddress(freshet);
-        assertThat(gate(bootstrap, removed)).contains("Topic:" + removed, "may have been fenced");
-        assertThat(gate(bootstrap, shared)).contains("A copied DENY", "--remove --deny-principal User:eve");
-        add(admin, acl(ALLOW, "eve", WRITE, TOPIC, removed));
-        assertThat(gate(bootstrap, denied)).contains("A copied DENY");
-        remove(admin, exception, acl(DENY, "eve", WRITE, TOPIC, denied));
-        awaitNote("is not copied", shared);
-        write("eve", shared);
-        assertThat(gate(bootstrap, denied + "|" + removed + "|" + shared)).isEmpty();
+        eventually(() -> write("alice", linked));
+        assertThat(admin.describeAcls(prefixed.toFilter()).values().get()).hasSize(1);
+        assertThatThrownBy(() -> write("alice", "pay-own")).hasCauseInstanceOf(AuthorizationException.class);
+        eventually(() -> assertThat(run.apply("switch", Set.of(Gate.ACCESS))).matches(CutoverResult::succeeded));
+        assertThat(run.apply("finish", Set.of()).toString())
+                .contains("Nothing was finished", "also applies to pay-own");
+
+        assertThat(run.apply("finish", Set.of(Gate.ACCESS))).matches(CutoverResult::succeeded);
+        eventually(() -> write("alice", "pay-own"));
+        commands.run(
+                LinkRequests.encode("delete", new LinkRequests.Delete("pay", false, Set.of())),
+                LinkRequests.Changed.class);
+        remove(admin, prefixed);
+        eventually(() ->
+                assertThatThrownBy(() -> write("alice", linked)).hasCauseInstanceOf(AuthorizationException.class));
+        remove(source.admin(), prefixed);
     }
 
     @Test
@@ -183,10 +193,10 @@ class LinkAccessST {
     }
 
     @Test
-    void aReturnWarnsOfRestoredAclsAndAFinishOfNarrowedOnes() throws Exception {
+    void aReturnLiftsTheFenceAndRestoresNoPermission() throws Exception {
         String topic = source.createTopic("revoked", 1, Map.of());
         AclBinding revoked = acl(ALLOW, "eve", READ, TOPIC, topic);
-        String[] switching = {"--topics", topic, "--quiet-period", "1s", "--accept", "access"};
+        String[] switching = {"--topics", topic, "--quiet-period", "1s", "--accept", "access", "--fence"};
         copy(topic, acl(ALLOW, "alice", WRITE, TOPIC, topic), revoked);
         eventually(
                 () -> assertThat(admin.describeAcls(revoked.toFilter()).values().get())
@@ -203,9 +213,10 @@ class LinkAccessST {
                 .asString()
                 .endsWith("--remove --allow-principal User:eve --operation Read --topic " + topic);
 
-        link.succeed("switch", switching);
-        link.succeed("finish", "--topics", topic);
-        assertThat(link.transcript()).contains("Warning: Prefixed and wildcard topic ACLs", "topic DENY ACLs");
+        awaitNote("was revoked here", "User:eve", topic);
+        assertThat(admin.describeAcls(revoked.toFilter()).values().get()).isEmpty();
+        eventually(() -> assertThat(gate("fence", PasswordServer.plainAddress(freshet), topic))
+                .contains("User:alice"));
     }
 
     @Test
@@ -248,10 +259,14 @@ class LinkAccessST {
     }
 
     private static String gate(String bootstrap, String topic) {
+        return gate("access", bootstrap, topic);
+    }
+
+    private static String gate(String name, String bootstrap, String topic) {
         var check = new LinkRequests.Move("old", List.of(topic), 0, Set.of(), false);
         GateResult access = new BrokerCommands(Map.of("bootstrap.servers", bootstrap))
                 .run(LinkRequests.encode("check", check), CutoverResult.class).gates().stream()
-                        .filter(gate -> gate.gate().equals("access"))
+                        .filter(gate -> gate.gate().equals(name))
                         .findAny()
                         .orElseThrow();
         return String.join("\n", access.findings());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery.backup;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.stream.LeaderEras;
 import io.freshet.common.stream.StoreMark;
 import io.freshet.common.stream.WalState;
@@ -12,9 +13,16 @@ import io.freshet.metadata.record.MemberRecord;
 import io.freshet.metadata.record.RetireWalRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RemoveAccessControlEntryRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.writer.ImageWriterOptions;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** The metadata changes that separate a cluster that is restored from a backup from the original's WALs and links. Pure functions. */
@@ -35,6 +43,9 @@ final class Detachment {
         for (String name : state.links().startingWith("").keySet()) {
             records.add(new LinkRecord(name, null).versioned());
         }
+        unscopedAllows(state)
+                .forEach(id -> records.add(
+                        new ApiMessageAndVersion(new RemoveAccessControlEntryRecord().setId(id), (short) 0)));
         // Records were discarded, as in an unclean election. A new era is how transaction coordinators learn that.
         ImageWriterOptions options = new ImageWriterOptions.Builder(state.image()).build();
         for (TopicImage topic : state.image().topics().topicsById().values()) {
@@ -51,10 +62,28 @@ final class Detachment {
         return records;
     }
 
+    /** Without their links, these would apply to all topics and groups. */
+    private static List<Uuid> unscopedAllows(MirroredState state) {
+        AclScopes scopes = new AclScopes(state.links());
+        return state.image().acls().acls().entrySet().stream()
+                .filter(entry -> {
+                    StandardAcl acl = entry.getValue();
+                    return acl.permissionType() == AclPermissionType.ALLOW
+                            && (acl.patternType() == PatternType.PREFIXED
+                                    || acl.resourceName().equals(ResourcePattern.WILDCARD_RESOURCE))
+                            && !scopes.linksOf(acl.toBinding()).isEmpty();
+                })
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     static List<String> notes(MirroredState state) {
+        String acls = unscopedAllows(state).isEmpty()
+                ? ""
+                : " The prefixed and wildcard ALLOW ACLs that links had copied were removed; add those that you need.";
         return state.links().startingWith(LINK_PREFIX).keySet().stream()
                 .map(name -> "The cluster link " + name.substring(LINK_PREFIX.length())
-                        + " was removed. Its topics are now ordinary topics, and nothing is sent to its source.")
+                        + " was removed. Its topics are now ordinary topics, and nothing is sent to its source." + acls)
                 .toList();
     }
 }

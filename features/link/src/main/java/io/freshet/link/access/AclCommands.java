@@ -26,12 +26,27 @@ public final class AclCommands {
      * @param action {@code --add} or {@code --remove}
      */
     public static List<String> of(String action, Collection<AclBinding> acls) {
+        return of(action, acls, false);
+    }
+
+    /** The same for a {@link Fence} of these topics, by principal. One command has a DENY and its marker. */
+    public static List<String> ofFence(String action, Map<String, Set<String>> topics) {
+        return of(
+                action,
+                topics.entrySet().stream()
+                        .flatMap(writer -> writer.getValue().stream().map(topic -> Fence.deny(writer.getKey(), topic)))
+                        .toList(),
+                true);
+    }
+
+    private static List<String> of(String action, Collection<AclBinding> acls, boolean isFence) {
         Map<String, Set<String>> resources = new TreeMap<>();
         for (AclBinding acl : acls) {
             AccessControlEntry entry = acl.entry();
             ResourcePattern pattern = acl.pattern();
             String type = option(entry.permissionType());
             String command = TOOL + action + type + "-principal " + quoted(entry.principal())
+                    + (isFence ? type + "-principal " + quoted(Fence.MARKER + entry.principal()) : "")
                     + (entry.host().equals("*") ? "" : type + "-host " + quoted(entry.host()))
                     + " --operation " + SecurityUtils.operationName(entry.operation())
                     + (pattern.patternType() == PatternType.PREFIXED ? " --resource-pattern-type prefixed" : "");

@@ -190,7 +190,8 @@ public final class LinkCommands implements LinkPart {
         List<String> topics = request.topics().isEmpty()
                 ? List.of()
                 : all.stream().filter(Patterns.anyOf(request.topics())).toList();
-        return new CutoverRequest(link.name(), topics, request.quietMs(), request.accepted(), request.sourceIsLost());
+        return new CutoverRequest(
+                link.name(), topics, request.quietMs(), request.accepted(), request.sourceIsLost(), request.fences());
     }
 
     private LinkReport.All status(Caller caller, LinkRequests.Status request) {

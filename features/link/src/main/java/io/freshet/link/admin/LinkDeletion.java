@@ -2,6 +2,7 @@
 package io.freshet.link.admin;
 
 import io.freshet.broker.api.AuditLog;
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.context.LinkContext;
@@ -40,8 +41,19 @@ record LinkDeletion(
         Links seen = LinkAdmin.latest(context);
         String clusterId = seen.link(name).map(Link::sourceClusterId).orElse("");
         if (seen.link(name).isPresent() || entries(seen).isEmpty()) {
+            List<LinkedTopic> copies = gated(copies(entries(seen)));
+            if (!seen.created(name, AclScopes.KIND).isEmpty()) {
+                require(LinkAdmin.await(
+                        "Ending the scope of the ACLs",
+                        cutover.endScopes(new CutoverRequest(name, List.of(), 0, accepted, false))));
+                seen = LinkAdmin.latest(context);
+                if (!seen.created(name, AclScopes.KIND).isEmpty()
+                        || !entries(seen).containsAll(copies)) {
+                    throw new FreshetException(ErrorKind.UNAVAILABLE, "The link has changed meanwhile; retry");
+                }
+            }
             LinkStore.Change change = context.store().change(seen).remove(seen.require(name));
-            gated(copies(entries(seen))).forEach(topic -> change.put(detached(topic)));
+            copies.forEach(topic -> change.put(detached(topic)));
             LinkAdmin.commit(change);
         }
         // The link may have added topics until now.
@@ -100,17 +112,21 @@ record LinkDeletion(
                 .filter(topic -> context.broker().metadata().image().topics().getTopic(topic) != null)
                 .toList();
         if (!names.isEmpty()) {
-            CutoverResult result = LinkAdmin.await(
-                    "Evaluating the gates", cutover.checkDeletion(new CutoverRequest(name, names, 0, accepted, false)));
-            if (!result.succeeded()) {
-                throw new FreshetException(
-                        ErrorKind.INVALID,
-                        result.gates().stream()
-                                .flatMap(gate -> gate.findings().stream())
-                                .collect(Collectors.joining(" ", "Nothing was deleted. ", " " + result.message())));
-            }
+            require(LinkAdmin.await(
+                    "Evaluating the gates",
+                    cutover.checkDeletion(new CutoverRequest(name, names, 0, accepted, false))));
         }
         return copies;
+    }
+
+    private static void require(CutoverResult result) {
+        if (!result.succeeded()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    result.gates().stream()
+                            .flatMap(gate -> gate.findings().stream())
+                            .collect(Collectors.joining(" ", "Nothing was deleted. ", " " + result.message())));
+        }
     }
 
     private List<LinkedTopic> dropped(Links seen, Predicate<String> isDropped) {

@@ -74,7 +74,12 @@ public final class LinkRequests {
     public record Status(@Nullable String link, List<String> topics) {}
 
     /** For {@code check}, {@code switch}, {@code return} and {@code finish}. */
-    public record Move(String link, List<String> topics, long quietMs, Set<Gate> accepted, boolean sourceIsLost) {}
+    public record Move(
+            String link, List<String> topics, long quietMs, Set<Gate> accepted, boolean sourceIsLost, boolean fences) {
+        public Move(String link, List<String> topics, long quietMs, Set<Gate> accepted, boolean sourceIsLost) {
+            this(link, topics, quietMs, accepted, sourceIsLost, false);
+        }
+    }
 
     /** The result of a change. */
     public record Changed(String link, String sourceClusterId, String message, List<String> topics) {}

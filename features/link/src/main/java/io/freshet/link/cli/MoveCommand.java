@@ -6,6 +6,7 @@ import io.freshet.command.output.TextTable;
 import io.freshet.link.admin.LinkRequests;
 import io.freshet.link.cutover.CutoverRequest;
 import io.freshet.link.cutover.CutoverResult;
+import io.freshet.link.cutover.Gate;
 import io.freshet.link.cutover.GateResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,15 +51,24 @@ abstract class MoveCommand implements Callable<Integer> {
         return false;
     }
 
+    boolean fences() {
+        return false;
+    }
+
     @Override
     public Integer call() {
 
         CutoverResult result = cluster.run(
                 spec.name(),
-                new LinkRequests.Move(link, topics, quietMs(), accepted.gates(), isSourceLost()),
+                new LinkRequests.Move(link, topics, quietMs(), accepted.gates(), isSourceLost(), fences()),
                 CutoverResult.class);
         showGates(print, result);
         result.warnings().forEach(warning -> print.text("Warning: " + warning));
+        if (fences()
+                && result.gates().size() > 1
+                && result.gates().stream().noneMatch(gate -> gate.gate().equals(Gate.FENCE.label()))) {
+            print.text("Warning: The broker has ignored --fence, because it runs an earlier release.");
+        }
         print.text(result.message());
         print.json(result);
         return result.succeeded() ? 0 : 1;
@@ -83,9 +93,20 @@ abstract class MoveCommand implements Callable<Integer> {
                 description = "How long nobody must have written to the source directly (default: 60s).")
         long quietMs = CutoverRequest.DEFAULT_QUIET_MS;
 
+        @Option(
+                names = "--fence",
+                description =
+                        "Let switch deny the source's producers Write on the topics. The link's user needs Alter on the source cluster.")
+        boolean fences;
+
         @Override
         long quietMs() {
             return quietMs;
+        }
+
+        @Override
+        boolean fences() {
+            return fences;
         }
     }
 

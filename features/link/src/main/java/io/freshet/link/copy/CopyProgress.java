@@ -5,6 +5,8 @@ import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.runtime.Clock;
 import io.freshet.link.copy.CopyStatus.State;
 import io.freshet.link.state.CopyIncidents;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ final class CopyProgress {
 
     private long targetAtMs;
     private long caughtUpAtMs;
+    private boolean hasCaughtUp;
     private long windowStartMs;
     private long windowBytes;
     private long bytesPerSecond;
@@ -74,6 +77,11 @@ final class CopyProgress {
         if (stored != null) {
             skipped = stored.describe();
         }
+        if (Objects.equals(incidents.missedTombstones(), log.id().partition())) {
+            skipped = (stored == null ? "" : stored.describe() + ". ")
+                    + "The copy was behind for longer than delete.retention.ms, and the source has compacted records meanwhile,"
+                    + " so keys that were deleted there can still have values here. Delete the topic in this cluster to copy it again";
+        }
         if (state != State.DIVERGED && !incidents.divergence().isEmpty()) {
             problem = incidents.divergence();
             state = State.DIVERGED;
@@ -99,6 +107,11 @@ final class CopyProgress {
         }
     }
 
+    /** How long ago the source had no records that the copy lacks now; empty if this leader has not seen that. */
+    synchronized OptionalLong behindMs() {
+        return hasCaughtUp ? OptionalLong.of(nowMs() - caughtUpAtMs) : OptionalLong.empty();
+    }
+
     synchronized void copied(int bytes) {
         advance();
         windowBytes += bytes;
@@ -107,6 +120,7 @@ final class CopyProgress {
     private void advance() {
         long endOffset = log.highWatermark();
         if (endOffset >= targetOffset) {
+            hasCaughtUp = true;
             caughtUpAtMs = endOffset >= sourceEndOffset ? reportedAtMs : targetAtMs;
             targetOffset = endOffset >= sourceEndOffset ? Long.MAX_VALUE : sourceEndOffset;
             targetAtMs = reportedAtMs;

@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param sourceEndAgeMs since the source reported it; -1 if it has not
  * @param lagMs since the copy last had all that the source had reported, or since copying began on this leader; 0 if it has all now
  * @param problem why copying is stopped or being retried, and what to do; empty if there is none
- * @param skipped the offsets that the source deleted before they were copied, as a sentence; empty if none
+ * @param skipped the offsets that the source deleted before they were copied, and the tombstones that it may have removed, as sentences; empty if none
  */
 public record CopyStatus(
         String topic,

@@ -31,6 +31,12 @@ final class IncidentStore {
         return store.current().incidents(partition.topic(), partition.topicId());
     }
 
+    /** When the topic last began to be copied. */
+    long copiedSinceMs(TopicIdPartition partition) {
+        LinkedTopic topic = store.current().topic(partition.topic());
+        return topic == null ? 0 : topic.sinceMs();
+    }
+
     boolean isIdle() {
         return last.isDone();
     }

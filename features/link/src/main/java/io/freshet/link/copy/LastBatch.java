@@ -18,10 +18,13 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** Identifies the last batch of a copy, to check that the source's log still continues it. */
-record LastBatch(long baseOffset, long endOffset, long crc) {
+record LastBatch(long baseOffset, long endOffset, long crc, long maxTimestampMs) {
     /** Empty if the log has no record at its last offset. */
     static CompletableFuture<Optional<LastBatch>> of(PartitionLog log, long endOffset) {
-        return read(log, endOffset, batch -> new LastBatch(batch.baseOffset(), batch.nextOffset(), batch.checksum()));
+        return read(
+                log,
+                endOffset,
+                batch -> new LastBatch(batch.baseOffset(), batch.nextOffset(), batch.checksum(), batch.maxTimestamp()));
     }
 
     boolean isIdenticalTo(RecordBatch source) {

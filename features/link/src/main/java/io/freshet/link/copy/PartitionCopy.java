@@ -55,6 +55,9 @@ final class PartitionCopy {
     /** The source's leader epoch of the last copied batch, with which the source itself detects a truncation. */
     private Optional<Integer> lastEpoch = Optional.empty();
 
+    /** No record that the copy lacks was written before this time, as far as the timestamps show. */
+    private long resumedAtMs;
+
     private long endOffset;
     private long sourceEndOffset = -1;
     private boolean isWaiting;
@@ -138,6 +141,9 @@ final class PartitionCopy {
             requireSameTopic(found.topicId());
             await(LastBatch.of(log, endOffset), last -> {
                 lastBatch = last.orElse(null);
+                resumedAtMs = Math.min(
+                        parts.clock.wallMs(),
+                        last.map(LastBatch::maxTimestampMs).orElse(endOffset == 0 ? Long.MAX_VALUE : 0));
                 leader = found;
             });
         });
@@ -259,6 +265,11 @@ final class PartitionCopy {
     }
 
     private void appendAll(MemoryRecords records, CleanedTransactions cleaned, long sourceStart, short version) {
+        if (mayLackTombstones(records) && parts.incidents.of(log.id()).missedTombstones() == null) {
+            // Stored first, because no later leader would know. The records are then fetched again.
+            await(parts.incidents.update(log.id(), known -> known.withMissedTombstones(id().partition())), _ -> {});
+            return;
+        }
         long fetchOffset = fetchOffset();
         CopiedBatches appends = new CopiedBatches(endOffset, cleaned, this::append);
         int epoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
@@ -285,6 +296,29 @@ final class PartitionCopy {
         start.sourceStartsAt(Math.max(start.sourceStartOffset(), Math.min(sourceStart, endOffset)));
         progress.problem("");
         pauseMs = 0;
+    }
+
+    /** The source keeps a tombstone for at least {@code delete.retention.ms}. If it is gone, a value that was copied earlier stays. */
+    private boolean mayLackTombstones(MemoryRecords records) {
+        if (!log.config().compact || endOffset <= log.logStartOffset()) {
+            return false;
+        }
+        long behindMs = progress.behindMs()
+                .orElseGet(() -> parts.clock.wallMs() - Math.max(resumedAtMs, parts.incidents.copiedSinceMs(log.id())));
+        if (behindMs <= log.config().deleteRetentionMs) {
+            return false;
+        }
+        long next = Math.max(endOffset, start.sourceStartOffset());
+        for (RecordBatch batch : records.batches()) {
+            Integer count = batch.countOrNull();
+            if (batch.nextOffset() > next) {
+                if (count != null && count < batch.nextOffset() - next) {
+                    return true;
+                }
+                next = batch.nextOffset();
+            }
+        }
+        return false;
     }
 
     /** False if that is not known yet. */

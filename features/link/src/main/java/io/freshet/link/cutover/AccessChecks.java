@@ -4,17 +4,22 @@ package io.freshet.link.cutover;
 import io.freshet.broker.config.AuthorizerSettings;
 import io.freshet.link.access.AclCommands;
 import io.freshet.link.access.Acls;
+import io.freshet.link.access.Fence;
 import io.freshet.link.access.Listeners;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.follow.AclComparison;
+import io.freshet.link.follow.CopiedAcls;
 import io.freshet.link.follow.FollowStatus.Subject;
 import io.freshet.link.follow.FollowStatuses;
+import io.freshet.link.follow.GroupSync;
 import io.freshet.link.source.SourceSettings;
 import io.freshet.link.state.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -39,11 +44,14 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
 
         // The link's own user does not move.
         String own = USER + context.sources().settings(link).values().getOrDefault(SourceSettings.USERNAME, "");
+        Set<AclBinding> atSource =
+                Fence.ofClients(source.acls(), context.sources().settings(link).likelyPrincipal());
+        new CopiedAcls(context, link).revoked(atSource, topics).forEach(atSource::remove);
         AclComparison comparison = new AclComparison(
                 topics,
                 link.selection().groups(),
                 groups(),
-                source.acls(),
+                atSource,
                 Acls.in(context.broker().metadata().image()),
                 AclComparison.copiedBy(link, context.store().current()));
         Listeners listeners = new Listeners(context.broker().config());
@@ -66,6 +74,32 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                                 principal + " has permissions from the source, but no SCRAM or PLAIN credentials here."
                                         + " Create them or run freshet link users. Add --accept access if it authenticates in another way or does not move."));
         return found;
+    }
+
+    /** After a return, the clients move back to a cluster that does not know what was revoked here. */
+    List<String> revocations(List<String> topics) {
+        if (!link.selection().acls()) {
+            return List.of();
+        }
+        return AclCommands.of("--remove", new CopiedAcls(context, link).revoked(source.acls(), topics)).stream()
+                .map(command ->
+                        "A permission stays revoked here, but the source still grants it. To revoke it there too, run there: "
+                                + command)
+                .toList();
+    }
+
+    /** The findings for the end of a migration. It needs no source. */
+    static List<String> beforeRelease(LinkContext context, Link link, Admin local) {
+        return new CopiedAcls(context, link)
+                .reach(() -> GroupSync.names(local)).entrySet().stream()
+                        .map(reach -> "When the migration ends, a copied "
+                                + reach.getKey().entry().permissionType() + " also applies to "
+                                + MessageSummaries.list(reach.getValue())
+                                + ", which the link does not copy. If that is intended, add --accept access. Otherwise, add the ACLs that should replace it, and run: "
+                                + AclCommands.of("--remove", List.of(reach.getKey()))
+                                        .getFirst())
+                        .sorted()
+                        .toList();
     }
 
     private List<String> followerProblems() {
@@ -109,19 +143,7 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                 .forEach(command -> found.add("A permission of the source is missing here. Run: " + command));
         AclCommands.of("--remove", comparison.blocking(authorizer))
                 .forEach(command -> found.add("A DENY here rejects what the source allows. Run: " + command));
-        AclCommands.of("--remove", comparison.possibleFences())
-                .forEach(command ->
-                        found.add("A copied DENY rejects clients here. If that is intended, add --accept access."
-                                + " If it is meant to fence only the source, run: " + command));
         String anyone = staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE;
-        List<ResourcePattern> unusable = comparison.unusable(
-                authorizer, anyone, context.sources().settings(link).likelyPrincipal());
-        if (!unusable.isEmpty()) {
-            found.add(
-                    "No ACL allows a producer or group member to use " + names(unusable)
-                            + ", so the source may have been fenced before its ACLs were copied."
-                            + " Grant Write on topics and Read on groups here with kafka-acls.sh, or add --accept access if no client needs that.");
-        }
         List<ResourcePattern> unknown = comparison.unknown(authorizer, anyone);
         if (!unknown.isEmpty()) {
             found.add(

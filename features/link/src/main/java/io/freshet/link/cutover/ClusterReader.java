@@ -10,12 +10,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -23,8 +26,11 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -77,6 +83,45 @@ class ClusterReader {
                     offsets.put(partition, found.offset());
                 });
         return offsets;
+    }
+
+    /** The first offset at or after each timestamp; none if all records are older. */
+    Map<TopicPartition, Long> offsetsAt(Map<TopicPartition, Long> timestampsMs) {
+        Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+        timestampsMs.forEach((partition, ms) -> specs.put(partition, OffsetSpec.forTimestamp(ms)));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        get("reading the offsets of " + name, admin.listOffsets(specs).all())
+                .forEach((partition, found) -> offsets.put(partition, found.offset()));
+        offsets.values().removeIf(offset -> offset < 0);
+        return offsets;
+    }
+
+    /** In bytes. */
+    Map<TopicPartition, Long> sizes() {
+        String what = "reading the sizes of the partitions of " + name;
+        List<Integer> brokers = get(what, admin.describeCluster().nodes()).stream()
+                .map(Node::id)
+                .toList();
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        get(what, admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+                .flatMap(directories -> directories.values().stream())
+                .forEach(directory -> directory
+                        .replicaInfos()
+                        .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+        return sizes;
+    }
+
+    /** The committed offsets of all consumer groups. */
+    Map<String, Map<TopicPartition, OffsetAndMetadata>> groupOffsets() {
+        String what = "reading the group offsets of " + name;
+        Map<String, ListConsumerGroupOffsetsSpec> groups = get(
+                        what, admin.listGroups().all())
+                .stream()
+                .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
+                .collect(Collectors.toMap(GroupListing::groupId, _ -> new ListConsumerGroupOffsetsSpec()));
+        return groups.isEmpty()
+                ? Map.of()
+                : get(what, admin.listConsumerGroupOffsets(groups).all());
     }
 
     /** The IDs of the ongoing transactions that include one of the topics. Empty before Kafka 3.0, which cannot list them. */

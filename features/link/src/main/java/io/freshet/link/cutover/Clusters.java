@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
 
 /** What a switch or a return needs from the two clusters. */
 interface Clusters {
@@ -32,8 +31,17 @@ interface Clusters {
     /** What a switch without the source may lose, in whole sentences. */
     CompletableFuture<List<String>> losses(Link link, List<String> topics);
 
-    /** The ALLOWs that a return of the topics adds to this cluster. */
-    CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics);
+    /** The differences that a switch causes and that no gate rejects, in whole sentences. */
+    CompletableFuture<List<String>> switchWarnings(Link link, List<String> topics);
+
+    /** Makes the source reject the producers of the topics. Completes with whom it has fenced, in whole sentences. */
+    CompletableFuture<List<String>> fence(Link link, List<String> topics);
+
+    /** Lifts the fence of returned topics. Completes with what is left to do at the source, in whole sentences. */
+    CompletableFuture<List<String>> unfence(Link link, List<String> topics);
+
+    /** Makes the link's scoped ACLs ordinary ones, or deletes them. Completes with what is left to do, in whole sentences. */
+    CompletableFuture<List<String>> endScopes(Link link, boolean keepsAcls);
 
     /**
      * The report of a partition's leader. A partition whose leader does not respond has none.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.cutover;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
-import io.freshet.link.access.AclCommands;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Links;
@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +26,6 @@ import org.slf4j.LoggerFactory;
 final class Commands {
     private static final Logger LOG = LoggerFactory.getLogger(Commands.class);
     private static final long WAIT_MS = 15_000;
-    /** It lists no ACLs, because those that were removed to fence the source are no longer known. */
-    private static final String NARROWED_ACLS =
-            "Prefixed and wildcard topic ACLs were copied only for the linked topics."
-                    + " If clients rely on them to create or use other topics, such as a new changelog of Kafka Streams, add them here with kafka-acls.sh,"
-                    + " including those that you removed to fence the source."
-                    + " First add all of the source's topic DENY ACLs, literal ones too, except those that fence it."
-                    + " Without them, a prefixed or wildcard ALLOW exposes the topics that they protect.";
 
     private final PhaseChanges changes;
     private final Clusters clusters;
@@ -61,7 +55,24 @@ final class Commands {
         List<GateResult> results = gates.evaluate(GatedStep.SWITCH, selected.link(), topics, request);
         String failed = failed(results, selected, request);
         return result(
-                failed.isEmpty(), failed.isEmpty() ? "The topics are ready to be switched." : failed, topics, results);
+                        failed.isEmpty(),
+                        failed.isEmpty() ? "The topics are ready to be switched." : failed,
+                        topics,
+                        results)
+                .warnIfSucceeded(failed.isEmpty() ? switchWarnings(selected, topics) : List.of());
+    }
+
+    private List<String> switchWarnings(Selected selected, List<LinkedTopic> topics) {
+        return warnings("comparing the clusters", clusters.switchWarnings(selected.link(), names(topics)), "");
+    }
+
+    /** A step whose failure does not change the command's outcome. */
+    private List<String> warnings(String what, CompletableFuture<List<String>> step, String advice) {
+        try {
+            return MessageSummaries.firstOf(new Deadline(clock, WAIT_MS).await(what, step));
+        } catch (FreshetException e) {
+            return List.of(MessageSummaries.of(e.getMessage()) + advice);
+        }
     }
 
     private CutoverResult alreadySwitched(Selected selected, CutoverRequest request) {
@@ -99,13 +110,18 @@ final class Commands {
         if (!failed.isEmpty()) {
             return result(false, "Nothing was switched. " + failed, topics, results);
         }
+        List<String> warnings = new ArrayList<>(switchWarnings(selected, topics));
+        if (request.fences()) {
+            warnings.addAll(new Deadline(clock, 2 * WAIT_MS)
+                    .await("fencing the source", clusters.fence(selected.link(), names(topics))));
+        }
         String done = "The topics are switched. The source receives their records until you run freshet link finish.";
-        return report(
-                handover(selected, topics, Phase.SWITCHING).switchOver(),
-                done,
-                "Nothing was switched. ",
-                topics,
-                results);
+        String notDone = "Nothing was switched"
+                + (request.fences() ? ", but the source stays fenced until freshet link return. " : ". ");
+        Handover.Outcome outcome = leaders.equals(clusters.leaderEpochs(names(topics)))
+                ? handover(selected, topics, Phase.SWITCHING).switchOver()
+                : new Handover.Outcome("The partitions or their leaders have changed", List.of(), 0);
+        return report(outcome, done, notDone, topics, results).warnIfSucceeded(warnings);
     }
 
     private CutoverResult switchWithoutSource(Selected selected, List<LinkedTopic> topics) {
@@ -159,6 +175,10 @@ final class Commands {
         if (!returned.succeeded()) {
             return returned;
         }
+        returned = returned.warnIfSucceeded(warnings(
+                "lifting the fence",
+                clusters.unfence(selected.link(), names(selected.topics())),
+                " The source may still be fenced; run the command again."));
         List<GateResult> results = new ArrayList<>(returned.gates());
         results.addAll(gates.evaluate(GatedStep.RETURN_GROUPS, selected.link(), selected.topics(), request));
         String failed = GateResult.failures(results);
@@ -175,39 +195,18 @@ final class Commands {
         }
         List<GateResult> results = gates.evaluate(GatedStep.RETURN, selected.link(), topics, request);
         String failed = GateResult.failures(results);
-        List<String> warnings = failed.isEmpty() ? restoredAcls(selected.link(), topics) : List.of();
+
         failed = failed.isEmpty() ? new FeedWaits(clusters, clock).awaitShortBacklog(selected.link(), topics) : failed;
         if (!failed.isEmpty()) {
             return result(false, "Nothing was returned. " + failed, topics, results);
         }
         String done = "The topics are returned. Writes are forwarded to the source again.";
         return report(
-                        handover(selected, topics, Phase.RETURNING).returnToSource(),
-                        done,
-                        "Nothing was returned. ",
-                        topics,
-                        results)
-                .warnIfSucceeded(warnings);
-    }
-
-    /** Must be read before the return, after which the link copies them. */
-    private List<String> restoredAcls(Link link, List<LinkedTopic> topics) {
-        if (!link.selection().acls()) {
-            return List.of();
-        }
-        try {
-            var acls = new Deadline(clock, WAIT_MS)
-                    .await("comparing the ACLs", clusters.uncopiedAcls(link, names(topics)));
-            return MessageSummaries.firstOf(AclCommands.of("--remove", acls).stream()
-                    .map(command ->
-                            "The link now copies a permission that only the source had. To revoke it, remove its ACL at the source."
-                                    + " That can be a prefixed or wildcard ACL, which kafka-acls.sh --list shows with --resource-pattern-type match. Then run here: "
-                                    + command)
-                    .toList());
-        } catch (FreshetException e) {
-            return List.of(MessageSummaries.of(e.getMessage())
-                    + " The link restores the ACLs that you removed only in this cluster.");
-        }
+                handover(selected, topics, Phase.RETURNING).returnToSource(),
+                done,
+                "Nothing was returned. ",
+                topics,
+                results);
     }
 
     CutoverResult finish(CutoverRequest request) {
@@ -221,12 +220,24 @@ final class Commands {
                     selected.topics());
         }
         List<LinkedTopic> topics = selected.in(Phase.SWITCHED);
+        boolean isLast = selected.links().topicsOf(request.link()).stream()
+                .allMatch(topic -> topic.phase() == Phase.FINISHED || topics.contains(topic));
+        boolean releasesAcls = isLast
+                && !selected.links().created(request.link(), AclScopes.KIND).isEmpty();
         if (topics.isEmpty()) {
-            return result(true, "The topics are already finished.", selected.topics());
+            CutoverResult ended = releasesAcls ? endScopes(request) : result(true, "", topics);
+            return result(
+                    ended.succeeded(),
+                    ("The topics are already finished. " + ended.message()).strip(),
+                    selected.topics(),
+                    ended.gates());
         }
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
-        List<GateResult> results =
-                fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request);
+        List<GateResult> results = new ArrayList<>(
+                fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request));
+        if (isLast && (releasesAcls || selected.link().selection().acls())) {
+            results.addAll(gates.evaluate(GatedStep.RELEASE_ACLS, selected.link(), topics, request));
+        }
         String failed = failed(results, selected, request);
         if (!failed.isEmpty()) {
             return result(false, "Nothing was finished. " + failed, topics, results);
@@ -240,13 +251,32 @@ final class Commands {
         }
         changes.apply(changes.prepare(selected.links(), topics, Phase.FINISHED), new Deadline(clock, WAIT_MS));
         Links after = changes.current();
-        List<String> warnings = selected.link().selection().acls() ? List.of(NARROWED_ACLS) : List.of();
-        return topics.stream()
-                        .map(topic -> after.topic(topic.name()))
-                        .allMatch(now -> now != null && now.phase() == Phase.FINISHED)
-                ? result(true, "The topics are finished. The source no longer receives their records.", topics, results)
-                        .warnIfSucceeded(warnings)
-                : result(false, "Nothing was finished. " + Handover.CONFLICT + "; retry.", topics);
+        if (!topics.stream()
+                .map(topic -> after.topic(topic.name()))
+                .allMatch(now -> now != null && now.phase() == Phase.FINISHED)) {
+            return result(false, "Nothing was finished. " + Handover.CONFLICT + "; retry.", topics);
+        }
+        return result(true, "The topics are finished. The source no longer receives their records.", topics, results)
+                .warnIfSucceeded(
+                        isLast
+                                ? warnings(
+                                        "releasing the ACLs",
+                                        clusters.endScopes(selected.link(), true),
+                                        " The copied ACLs still apply only to the link's topics; run the command again.")
+                                : List.of());
+    }
+
+    CutoverResult endScopes(CutoverRequest request) {
+        Links links = changes.latest(new Deadline(clock, WAIT_MS));
+        Link link = links.require(request.link());
+        List<LinkedTopic> finished = new Selected(links, link, links.topicsOf(link.name())).in(Phase.FINISHED);
+        List<GateResult> results =
+                finished.isEmpty() ? List.of() : gates.evaluate(GatedStep.RELEASE_ACLS, link, finished, request);
+        String failed = GateResult.failures(results);
+        if (failed.isEmpty()) {
+            new Deadline(clock, WAIT_MS).await("changing the ACLs", clusters.endScopes(link, !finished.isEmpty()));
+        }
+        return result(failed.isEmpty(), failed, finished, results);
     }
 
     /** Waits for a switch or return in progress, so that a retried command reports its outcome. */

@@ -18,6 +18,9 @@ public interface Cutover {
     /** Evaluates the gates for deleting this cluster's copies of the topics. */
     CompletableFuture<CutoverResult> checkDeletion(CutoverRequest request);
 
+    /** Prepares the deletion of the link: its ACLs become ordinary ones if it has finished topics, and are deleted otherwise. */
+    CompletableFuture<CutoverResult> endScopes(CutoverRequest request);
+
     /** Returns all of the topics to the source, or none, and then writes the positions of their groups there. */
     CompletableFuture<CutoverResult> returnToSource(CutoverRequest request);
 

@@ -48,6 +48,11 @@ public final class CutoverService implements LinkPart, Cutover {
     }
 
     @Override
+    public CompletableFuture<CutoverResult> endScopes(CutoverRequest request) {
+        return run(() -> commands.endScopes(request));
+    }
+
+    @Override
     public CompletableFuture<CutoverResult> switchOver(CutoverRequest request) {
         return run(() -> commands.switchOver(request));
     }

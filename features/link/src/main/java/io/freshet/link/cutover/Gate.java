@@ -14,6 +14,7 @@ public enum Gate {
     TRANSACTIONS(false),
     GROUPS(true),
     DIRECT_WRITERS(false),
+    FENCE(true),
     ACCESS(true),
     CONTENT(false),
     SCHEMAS(true),

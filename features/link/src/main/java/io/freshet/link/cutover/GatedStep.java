@@ -14,6 +14,8 @@ enum GatedStep {
     /** The end of a return, after which groups can move back. Its gate writes their positions to the source. */
     RETURN_GROUPS,
     FINISH,
+    /** The end of a migration, after which the copied ACLs apply to all topics and groups. */
+    RELEASE_ACLS,
     /** The deletion of copies. */
     DELETE;
 
@@ -24,12 +26,20 @@ enum GatedStep {
                 List.of(
                         EnumSet.of(Gate.CONTENT, Gate.SCHEMAS),
                         EnumSet.of(
-                                Gate.SOURCE, Gate.TOPICS, Gate.TRANSACTIONS, Gate.GROUPS, Gate.ACCESS, Gate.WAY_BACK),
+                                Gate.SOURCE,
+                                Gate.TOPICS,
+                                Gate.TRANSACTIONS,
+                                Gate.GROUPS,
+                                Gate.FENCE,
+                                Gate.ACCESS,
+                                Gate.WAY_BACK,
+                                Gate.HISTORY),
                         EnumSet.of(Gate.DIRECT_WRITERS));
             case SWITCH_AGAIN -> List.of(EnumSet.of(Gate.TOPICS));
             case RETURN -> List.of(EnumSet.of(Gate.TRANSACTIONS, Gate.HISTORY));
             case RETURN_GROUPS -> List.of(EnumSet.of(Gate.GROUPS));
             case FINISH -> List.of(EnumSet.of(Gate.SCHEMAS), EnumSet.of(Gate.TOPICS, Gate.GROUPS, Gate.WAY_BACK));
+            case RELEASE_ACLS -> List.of(EnumSet.of(Gate.ACCESS));
             case DELETE -> List.of(EnumSet.of(Gate.GROUPS, Gate.HISTORY));
         };
     }

@@ -26,7 +26,7 @@ final class Gates {
     /** Finds what is wrong, in whole sentences that include what to do. */
     interface Checks {
         CompletableFuture<List<String>> findings(
-                GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, long quietMs);
+                GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, CutoverRequest request);
     }
 
     Gates(Checks checks, Clock clock) {
@@ -36,7 +36,7 @@ final class Gates {
 
     List<GateResult> evaluate(GatedStep step, Link link, List<LinkedTopic> topics, CutoverRequest request) {
         Function<Gate, CompletableFuture<List<String>>> start = gate -> CompletableFuture.completedFuture(gate)
-                .thenCompose(same -> checks.findings(step, gate, link, topics, request.quietMs()));
+                .thenCompose(same -> checks.findings(step, gate, link, topics, request));
         Map<Gate, GateResult> results = new EnumMap<>(Gate.class);
         for (Set<Gate> round : step.rounds()) {
             Deadline deadline = new Deadline(clock, round.contains(Gate.SCHEMAS) ? CONTENT_LIMIT_MS : LIMIT_MS);

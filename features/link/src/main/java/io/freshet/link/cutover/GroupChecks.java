@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** The findings of the gate {@code groups} for some topics of a link. It blocks. */
@@ -158,7 +159,7 @@ record GroupChecks(LinkContext context, GroupSync groups, Link link, Set<String>
                         context.sources().admin(link),
                         link,
                         context.broker().services().clock())
-                .listsAllGroups()) {
+                .may(AclOperation.DESCRIBE)) {
             found.add("The source may hide groups from the link's user. Grant it Describe on the cluster there.");
         }
         report(

@@ -36,7 +36,7 @@ final class LiveChecks implements Gates.Checks {
 
     @Override
     public CompletableFuture<List<String>> findings(
-            GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, long quietMs) {
+            GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, CutoverRequest request) {
         List<String> names = Commands.names(topics);
         return switch (gate) {
             case SOURCE -> clusters.read(link, source -> source(source.topics(names), topics));
@@ -57,22 +57,40 @@ final class LiveChecks implements Gates.Checks {
                 clusters.call(() -> UnreplicatedWrites.findings(
                                 context, link, clusters.leaderEpochs(names).keySet()))
                         .thenCompose(found -> found.isEmpty()
-                                ? clusters.reports(link, names).thenApply(reports -> reports.directWriters(quietMs))
+                                ? clusters.reports(link, names)
+                                        .thenApply(reports -> reports.directWriters(request.quietMs()))
                                 : CompletableFuture.completedFuture(found));
-            case ACCESS -> clusters.read(link, source -> new AccessChecks(context, link, source).findings(names));
+            case FENCE ->
+                clusters.read(
+                        link,
+                        source -> link.name().startsWith(Link.REHEARSAL_PREFIX)
+                                ? List.of()
+                                : new SourceFence(context, link, source).findings(names, request.fences()));
+            case ACCESS ->
+                step == GatedStep.RELEASE_ACLS
+                        ? clusters.call(() -> AccessChecks.beforeRelease(context, link, clusters.localAdmin()))
+                        : clusters.read(link, source -> new AccessChecks(context, link, source).findings(names));
             case HISTORY ->
-                step == GatedStep.RETURN
+                step == GatedStep.SWITCH
                         ? clusters.read(
                                 link,
-                                source -> new HistoryChecks(source, clusters.local())
-                                        .beforeReturn(
+                                source -> clusters.retention(source)
+                                        .findings(
                                                 names,
                                                 clusters.leaderEpochs(names).keySet()))
-                        : clusters.reports(link, names)
-                                .thenCompose(reports -> clusters.read(
+                        : step == GatedStep.RETURN
+                                ? clusters.read(
                                         link,
                                         source -> new HistoryChecks(source, clusters.local())
-                                                .beforeDelete(topics, reports)));
+                                                .beforeReturn(
+                                                        names,
+                                                        clusters.leaderEpochs(names)
+                                                                .keySet()))
+                                : clusters.reports(link, names)
+                                        .thenCompose(reports -> clusters.read(
+                                                link,
+                                                source -> new HistoryChecks(source, clusters.local())
+                                                        .beforeDelete(topics, reports)));
             case CONTENT ->
                 new Digests(context)
                         .compare(link.name(), names, Digests.Scope.SAMPLE)
@@ -101,7 +119,7 @@ final class LiveChecks implements Gates.Checks {
     }
 
     /** Before Kafka 2.3 the operations are not reported; a missing permission then shows as a problem of the copy. */
-    private static List<String> denied(Map<String, TopicDescription> described, AclOperation operation) {
+    static List<String> denied(Map<String, TopicDescription> described, AclOperation operation) {
         List<String> topics = described.values().stream()
                 .filter(topic -> topic.authorizedOperations() != null
                         && !topic.authorizedOperations().contains(operation))
@@ -195,7 +213,7 @@ final class LiveChecks implements Gates.Checks {
     private static List<String> groups(GatedStep step, GroupChecks checks) {
         return switch (step) {
             case SWITCH, SWITCH_AGAIN -> checks.beforeSwitch();
-            case FINISH -> checks.beforeFinish();
+            case FINISH, RELEASE_ACLS -> checks.beforeFinish();
             case DELETE -> checks.beforeDelete();
             case RETURN, RETURN_GROUPS -> checks.writeToSource();
         };

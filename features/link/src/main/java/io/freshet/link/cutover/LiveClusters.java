@@ -4,12 +4,11 @@ package io.freshet.link.cutover;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
-import io.freshet.link.access.Acls;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.copy.CopyStatus;
 import io.freshet.link.copy.CopyStatuses;
 import io.freshet.link.feed.FeedStatuses;
-import io.freshet.link.follow.AclComparison;
+import io.freshet.link.follow.CopiedAcls;
 import io.freshet.link.follow.GroupSync;
 import io.freshet.link.forward.WriteStatus;
 import io.freshet.link.forward.WriteStatuses;
@@ -23,13 +22,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /** The running clusters, through the other parts of linking. Thread-safe. */
 final class LiveClusters implements Clusters {
+    private static final String NARROWED_ACLS =
+            "With an authorizer plugin, or below freshet.version 7, prefixed and wildcard ACLs are copied as literal ones for the linked topics."
+                    + " Add the source's topic DENY ACLs here, except the fence, and then its prefixed and wildcard ALLOW ACLs. Then remove their literal copies, which would outlast a revocation.";
+
     private final LinkContext context;
     private final GroupSync groups;
 
@@ -134,14 +138,54 @@ final class LiveClusters implements Clusters {
     }
 
     @Override
-    public CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics) {
+    public CompletableFuture<List<String>> switchWarnings(Link link, List<String> topics) {
         return read(
                 link,
-                source -> AclComparison.uncopied(
-                        link,
-                        topics,
-                        source.acls(),
-                        Acls.in(context.broker().metadata().image())));
+                source -> Stream.of(
+                                new SourceFence(context, link, source).warnings(topics),
+                                retention(source)
+                                        .warnings(topics, leaderEpochs(topics).keySet()))
+                        .flatMap(List::stream)
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> fence(Link link, List<String> topics) {
+        return read(link, source -> new SourceFence(context, link, source).apply(topics));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> unfence(Link link, List<String> topics) {
+        return read(
+                link,
+                source -> Stream.of(
+                                new SourceFence(context, link, source).lift(topics),
+                                new AccessChecks(context, link, source).revocations(topics))
+                        .flatMap(List::stream)
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> endScopes(Link link, boolean keepsAcls) {
+        return call(() -> {
+            CopiedAcls copied = new CopiedAcls(context, link);
+            if (keepsAcls) {
+                copied.release();
+            } else {
+                copied.discard(groups.local());
+            }
+            return keepsAcls && link.selection().acls() && !copied.areScoped() ? List.of(NARROWED_ACLS) : List.of();
+        });
+    }
+
+    RetentionChecks retention(SourceReader source) {
+        return new RetentionChecks(
+                source, local(), context.broker().services().clock().wallMs());
+    }
+
+    /** It may block. */
+    Admin localAdmin() {
+        return groups.local();
     }
 
     GroupChecks groups(Link link, List<String> topics) {

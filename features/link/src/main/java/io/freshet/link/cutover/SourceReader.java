@@ -116,13 +116,12 @@ final class SourceReader extends ClusterReader {
                 admin.describeAcls(AclBindingFilter.ANY).values());
     }
 
-    /** Assumed before Kafka 2.3, which does not report permissions. */
-    boolean listsAllGroups() {
+    /** Whether the link's user has a permission on the cluster. Assumed before Kafka 2.3, which does not report permissions. */
+    boolean may(AclOperation operation) {
         var lacking = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
                 .authorizedOperations()
-                .thenApply(allowed -> allowed == null || allowed.contains(AclOperation.DESCRIBE)
-                        ? List.<AclOperation>of()
-                        : List.of(AclOperation.DESCRIBE));
+                .thenApply(allowed ->
+                        allowed == null || allowed.contains(operation) ? List.<AclOperation>of() : List.of(operation));
         return getUnless(UnsupportedVersionException.class, "reading the permissions of the link's user", lacking)
                 .isEmpty();
     }

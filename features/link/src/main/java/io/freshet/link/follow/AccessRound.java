@@ -1,22 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
-import io.freshet.broker.peers.PeerRequest;
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.link.access.Acls;
-import io.freshet.link.access.OpenAccess;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.follow.FollowStatus.Subject;
 import io.freshet.link.state.Link;
-import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Links;
-import io.freshet.link.state.Phase;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,33 +17,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeAclsOptions;
 import org.apache.kafka.clients.admin.DescribeClientQuotasOptions;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.image.MetadataImage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One round of following the source's ACLs and quotas, for as long as the link copies a topic. The link stores a fingerprint
+ * One round of following the source's ACLs and quotas. Quotas follow for as long as the link copies a topic. The link stores a fingerprint
  * of whatever it creates, before creating it, and changes or removes nothing else. It blocks.
  */
 final class AccessRound {
-    private static final Logger LOG = LoggerFactory.getLogger(AccessRound.class);
+
     private static final int MAX_ITEMS = 10_000;
-    private static final int FINGERPRINT_BYTES = 12;
-    static final String ACLS = "acls";
+
     private static final String QUOTAS = "quotas";
 
     private final LinkContext context;
@@ -72,121 +53,11 @@ final class AccessRound {
                 .filter(topic -> topic.phase().isCopied())
                 .forEach(topic -> copied.add(topic.name()));
         if (link.selection().acls()) {
-            findings.attempt(Subject.ACL, "copy ACLs", () -> followAcls(source));
+            findings.attempt(
+                    Subject.ACL, "copy ACLs", () -> new AclRound(context, clusters, link, findings).run(source));
         }
         if (link.selection().quotas() && !copied.isEmpty()) {
             findings.attempt(Subject.QUOTA, "copy quotas", () -> followQuotas(source));
-        }
-    }
-
-    private void followAcls(Admin source) {
-        Links seen = context.store().current();
-        // Differences are reported until a topic is finished, although nothing is applied after its switch.
-        Set<String> topics = seen.topicsOf(link.name()).stream()
-                .filter(topic -> topic.phase() != Phase.FINISHED)
-                .map(LinkedTopic::name)
-                .collect(Collectors.toSet());
-        Set<AclBinding> atSource = topics.isEmpty() ? Set.of() : acls(source);
-        AclScope scope = new AclScope(topics, link.selection().groups(), atSource);
-        Set<AclBinding> wanted = narrowed(scope, atSource);
-        Set<AclBinding> present = Acls.in(latestImage());
-        Set<String> created = seen.created(link.name(), ACLS);
-        List<AclBinding> own = present.stream()
-                .filter(acl -> created.contains(fingerprint(acl)))
-                .toList();
-        AclScope selected = new AclScope(topics, link.selection().groups(), own);
-        AclPlan plan = AclPlan.of(
-                wanted,
-                present,
-                own,
-                acl -> !topics.isEmpty() && selected.narrow(acl).contains(acl));
-        Predicate<AclBinding> isFollowed = acl -> isFollowed(acl.pattern(), seen);
-        List<AclBinding> missing = withoutOpenAccess(AclPlan.only(plan.change().missing(), isFollowed));
-        List<AclBinding> revoked = AclPlan.only(plan.change().revoked(), isFollowed);
-        AclNotes notes = new AclNotes(findings);
-        notes.differences(plan);
-        if (missing.isEmpty()) {
-            notes.earlyFences(
-                    copied, present, own, context.sources().settings(link).likelyPrincipal());
-        }
-        Set<String> next = new HashSet<>();
-        own.forEach(acl -> next.add(fingerprint(acl)));
-        missing.forEach(acl -> next.add(fingerprint(acl)));
-        if (record(seen, ACLS, next)) {
-            Admin local = clusters.local();
-            new AclChange(missing, revoked).apply(acls -> create(local, acls), acls -> delete(local, acls));
-        }
-    }
-
-    /** At a source that requires authentication, {@code User:*} does not include anonymous clients. Here it may. */
-    private List<AclBinding> withoutOpenAccess(List<AclBinding> missing) {
-        OpenAccess access = OpenAccess.of(context.broker());
-        if (link.allowsOpenAccess()
-                || !context.sources().authenticates(link)
-                || missing.stream().noneMatch(access::isOpenedBy)
-                || access.warning().isPresent()) {
-            return missing;
-        }
-        findings.problem(
-                Subject.ACL,
-                "",
-                "ACLs that would let anonymous clients write to the source are not copied."
-                        + " Require authentication on this cluster's listeners, or run freshet link update " + link
-                        + " " + OpenAccess.OPTION);
-        return AclPlan.only(missing, acl -> !access.isOpenedBy(acl));
-    }
-
-    /** The ACLs of a switched topic stay. Those of a topic that has left the link must not apply to a later one of its name. */
-    private boolean isFollowed(ResourcePattern resource, Links seen) {
-        return resource.resourceType() == ResourceType.TOPIC
-                ? copied.contains(resource.name()) || seen.topic(resource.name()) == null
-                : !copied.isEmpty();
-    }
-
-    /** From a lagging broker's response, the link would conclude that it no longer owns what it has just created. */
-    private MetadataImage latestImage() {
-        Calls.await(context.broker().metadata().controller().barrier());
-        return context.broker().metadata().image();
-    }
-
-    private Set<AclBinding> narrowed(AclScope scope, Set<AclBinding> atSource) {
-        Set<AclBinding> wanted = new HashSet<>();
-        int changed = 0;
-        for (AclBinding acl : atSource) {
-            List<AclBinding> narrowed = scope.narrow(acl);
-            changed += narrowed.equals(List.of(acl)) ? 0 : 1;
-            wanted.addAll(narrowed);
-            requireFew(wanted.size());
-        }
-        if (changed > 0) {
-            findings.note(
-                    Subject.ACL,
-                    "",
-                    changed + " of the source's " + atSource.size() + " ACLs were narrowed or left out, because "
-                            + "only permissions on copied topics and selected groups are copied. Add others, such as those on the cluster "
-                            + "and on transactional IDs, with kafka-acls.sh.");
-        }
-        return wanted;
-    }
-
-    private static Set<AclBinding> acls(Admin admin) {
-        return new HashSet<>(Calls.await(
-                admin.describeAcls(AclBindingFilter.ANY, new DescribeAclsOptions().timeoutMs(Calls.TIMEOUT_MS))
-                        .values()));
-    }
-
-    private void create(Admin local, List<AclBinding> acls) {
-        if (!acls.isEmpty()) {
-            Calls.await(local.createAcls(acls).all());
-            LOG.info("Link {} added {} ACLs", link.name(), acls.size());
-        }
-    }
-
-    private void delete(Admin local, List<AclBinding> acls) {
-        if (!acls.isEmpty()) {
-            Calls.await(local.deleteAcls(acls.stream().map(AclBinding::toFilter).toList())
-                    .all());
-            LOG.info("Link {} removed {} ACLs", link.name(), acls.size());
         }
     }
 
@@ -214,7 +85,13 @@ final class AccessRound {
         }
         requireFew(wanted.size());
         Map<Quota, Double> present = new HashMap<>();
-        latestImage()
+        Calls.await(context.broker()
+                .metadata()
+                .controller()
+                .barrier()); // or the link would disown what it has just created
+        context.broker()
+                .metadata()
+                .image()
                 .clientQuotas()
                 .entities()
                 .forEach((entity, image) ->
@@ -297,30 +174,7 @@ final class AccessRound {
                                 .commit()));
     }
 
-    static String fingerprint(AclBinding acl) {
-        ResourcePattern pattern = acl.pattern();
-        AccessControlEntry entry = acl.entry();
-        return digest(
-                pattern.resourceType().code(),
-                pattern.patternType().code(),
-                pattern.name(),
-                entry.principal(),
-                entry.host(),
-                entry.operation().code(),
-                entry.permissionType().code());
-    }
-
     private static String fingerprint(Quota quota, double value) {
-        return digest(new TreeMap<>(quota.entity().entries()), quota.key(), Double.doubleToLongBits(value));
-    }
-
-    /** Fingerprints are stored, so their computation is part of the format. */
-    private static String digest(Object... fields) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(PeerRequest.encode(fields));
-            return Base64.getEncoder().encodeToString(Arrays.copyOf(hash, FINGERPRINT_BYTES));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return AclScopes.digest(new TreeMap<>(quota.entity().entries()), quota.key(), Double.doubleToLongBits(value));
     }
 }

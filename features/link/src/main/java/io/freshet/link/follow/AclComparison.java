@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.broker.config.AuthorizerSettings;
 import io.freshet.link.access.Acls;
+import io.freshet.link.access.Fence;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.Links;
 import java.util.ArrayList;
@@ -22,17 +24,17 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Compares what clients may do with some topics, the selected groups and their transactional IDs in the two clusters. Immutable. */
 public final class AclComparison {
-    private static final String FEED_PREFIX = "freshet-link-";
+    /** What producers and consumers need. */
+    private static final Set<AclOperation> CLIENT_OPERATIONS =
+            Set.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
 
     private final Acls source;
     private final Acls local;
     private final List<ResourcePattern> resources = new ArrayList<>();
     /** What the source allows, with one operation each. */
     private final Set<AclBinding> permissions = new HashSet<>();
-    /** The ALLOWs that the link has copied. The source may have been fenced since. */
+    /** The ALLOWs that the link has copied.  */
     private final List<AclBinding> copied;
-    /** The DENYs that the link has copied for the topics, and that reject a producer. */
-    private final List<AclBinding> possibleFences;
 
     /** @param groups all groups of the source */
     public AclComparison(
@@ -58,17 +60,17 @@ public final class AclComparison {
                 .filter(isCopied)
                 .flatMap(acl -> scope.narrow(acl).stream())
                 .toList();
-        possibleFences = AclPlan.possibleFences(Set.copyOf(topics), local, AclPlan.only(here, isCopied));
+
         Stream<AclBinding> localAllows = here.stream().filter(Acls::isAllow).flatMap(acl -> scope.narrow(acl).stream());
         atSource.stream().flatMap(acl -> scope.narrow(acl).stream()).forEach(this::addPermissions);
-        // A producer that is fenced at the source may write only here.
+        // A producer may have its permission only here.
         Set<String> producers = Stream.concat(permissions.stream(), localAllows)
                 .filter(Acls::allowsProducing)
                 .map(acl -> acl.entry().principal())
                 .collect(Collectors.toSet());
         atSource.stream()
                 .filter(acl -> acl.pattern().resourceType() == ResourceType.TRANSACTIONAL_ID
-                        && !acl.pattern().name().startsWith(FEED_PREFIX))
+                        && !acl.pattern().name().startsWith(Fence.FEED_PREFIX))
                 .filter(acl -> producers.contains(acl.entry().principal())
                         || producers.contains(Acls.EVERYONE)
                         || acl.entry().principal().equals(Acls.EVERYONE))
@@ -77,18 +79,8 @@ public final class AclComparison {
 
     /** Whether the link has created an ACL. */
     public static Predicate<AclBinding> copiedBy(Link link, Links links) {
-        Set<String> created = links.created(link.name(), AccessRound.ACLS);
-        return acl -> created.contains(AccessRound.fingerprint(acl));
-    }
-
-    /** The ALLOWs of the source that this cluster lacks, and that the link copies while the topics follow the source. */
-    public static List<AclBinding> uncopied(
-            Link link, List<String> topics, Collection<AclBinding> atSource, Set<AclBinding> here) {
-        AclScope scope = new AclScope(Set.copyOf(topics), link.selection().groups(), atSource);
-        return atSource.stream()
-                .flatMap(acl -> scope.narrow(acl).stream())
-                .filter(acl -> Acls.isAllow(acl) && !here.contains(acl))
-                .toList();
+        Set<String> created = links.created(link.name(), AclLedger.CREATED);
+        return acl -> created.contains(AclScopes.fingerprint(acl));
     }
 
     private void addPermissions(AclBinding acl) {
@@ -104,7 +96,7 @@ public final class AclComparison {
         return switch (pattern.resourceType()) {
             case GROUP -> Set.of(AclOperation.READ, AclOperation.DESCRIBE);
             case TRANSACTIONAL_ID -> Set.of(AclOperation.WRITE, AclOperation.DESCRIBE);
-            default -> AclPlan.CLIENT_OPERATIONS;
+            default -> CLIENT_OPERATIONS;
         };
     }
 
@@ -146,27 +138,6 @@ public final class AclComparison {
                 .filter(resource -> !operations(resource).stream()
                         .allMatch(operation -> isAllowed(Acls.allow(anyone, "*", operation, resource), authorizer)))
                 .toList();
-    }
-
-    /** The topics without a producer, and the groups without a consumer, in both clusters. A fence before the first copy leaves no other trace. */
-    public List<ResourcePattern> unusable(AuthorizerSettings authorizer, String anyone, String linkPrincipal) {
-        Acls permitted = new Acls(permissions);
-        Set<ResourcePattern> unknown = Set.copyOf(unknown(authorizer, anyone));
-        return resources.stream()
-                .filter(resource -> !unknown.contains(resource))
-                .filter(resource -> {
-                    AclOperation use =
-                            resource.resourceType() == ResourceType.GROUP ? AclOperation.READ : AclOperation.WRITE;
-                    return !isAllowed(Acls.allow(anyone, "*", use, resource), authorizer)
-                            && Stream.concat(permitted.on(resource), local.on(resource))
-                                    .filter(acl -> Acls.isAllow(acl) && Acls.includes(acl, use))
-                                    .allMatch(acl -> acl.entry().principal().equals(linkPrincipal));
-                })
-                .toList();
-    }
-
-    public List<AclBinding> possibleFences() {
-        return possibleFences;
     }
 
     private boolean isAllowed(AclBinding permission, AuthorizerSettings authorizer) {

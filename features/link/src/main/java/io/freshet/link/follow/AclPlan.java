@@ -1,75 +1,201 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
+import io.freshet.broker.authorization.AclScopes;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.link.access.Acls;
+import io.freshet.link.state.LinkedTopic;
+import io.freshet.link.state.Phase;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Decides which differences from the source's ACLs are applied. Operators fence the source by revoking the permissions of clients that
- * have moved, which looks like any other revocation. So what would lock a client out is reported instead of applied.
- *
- * @param kept copied ACLs that the source no longer has
- * @param withheld DENYs of the source that are not copied
+ * Merges the changes of the source's ACLs into this cluster's. What the source has added is created, and what it has removed is deleted.
+ * What was removed here stays removed, until the source removes it and adds it again. Used once.
  */
-record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withheld) {
-    /** What producers and consumers need. */
-    static final Set<AclOperation> CLIENT_OPERATIONS =
-            Set.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
+final class AclPlan {
+    static final int MAX_ACLS = 10_000;
+
+    private final Set<AclBinding> atSource;
+    private final Set<AclBinding> present;
+    private final AclScope scope;
+    private final TreeSet<String> finished = new TreeSet<>();
+    private final TreeSet<String> unfinished = new TreeSet<>();
+    private final Set<String> copying = new HashSet<>();
+    private final Set<AclBinding> wanted = new HashSet<>();
+    private final boolean scopes;
+    private final AclLedger before;
+    private final Set<AclBinding> own;
+    private final Set<AclBinding> seen;
+
+    /** What other links have stored. An ACL that several links copy stays until the last one removes it. */
+    private final AclLedger others;
 
     /**
-     * @param wanted the source's ACLs, narrowed
-     * @param own those of {@code present} that the link created
-     * @param isSelected whether the link still covers the resources of an ACL
+     * @param atSource without fences, and without the ACLs of the link's user
+     * @param scopes whether the authorizer can limit ACLs to the link's resources. Otherwise they are narrowed
      */
-    static AclPlan of(
-            Set<AclBinding> wanted, Set<AclBinding> present, List<AclBinding> own, Predicate<AclBinding> isSelected) {
-
-        List<AclBinding> missing =
-                wanted.stream().filter(acl -> !present.contains(acl)).toList();
-        Acls arriving = new Acls(missing);
-        Acls copied = new Acls(own);
-        Acls here = new Acls(present);
-        // A DENY that arrives together with the ALLOW that it limits is an exception to it, not a fence.
-        Predicate<AclBinding> isWithheld = acl -> !Acls.isAllow(acl)
-                && concernsClients(acl)
-                && (limits(acl, copied) || (limits(acl, here) && !limits(acl, arriving)));
-
-        List<AclBinding> gone =
-                own.stream().filter(acl -> !wanted.contains(acl)).toList();
-        Predicate<AclBinding> isNeeded = acl -> concernsClients(acl) && isSelected.test(acl);
-        Acls needed = new Acls(only(gone, isNeeded));
-        // Without its exceptions, a kept ALLOW would permit more than the source ever did.
-        Predicate<AclBinding> isKept = acl -> Acls.isAllow(acl) ? isNeeded.test(acl) : limits(acl, needed);
-        return new AclPlan(
-                new AclChange(only(missing, isWithheld.negate()), only(gone, isKept.negate())),
-                only(gone, isKept),
-                only(missing, isWithheld));
+    AclPlan(
+            List<LinkedTopic> topics,
+            List<String> groups,
+            Set<AclBinding> atSource,
+            Set<AclBinding> present,
+            AclLedger ledger,
+            AclLedger others,
+            boolean scopes) {
+        this.atSource = atSource;
+        this.present = present;
+        this.others = others;
+        this.scopes = scopes;
+        for (LinkedTopic topic : topics) {
+            (topic.phase() == Phase.FINISHED ? finished : unfinished).add(topic.name());
+            if (topic.phase().isCopied()) {
+                copying.add(topic.name());
+            }
+        }
+        scope = new AclScope(
+                topics.stream().map(LinkedTopic::name).collect(Collectors.toSet()),
+                topics.isEmpty() ? List.of() : groups,
+                atSource);
+        before = ledger.isOfEarlierRelease() ? converted(ledger) : ledger;
+        for (AclBinding acl : atSource) {
+            wanted.addAll(copiesOf(acl));
+            if (wanted.size() > MAX_ACLS) {
+                throw new FreshetException(
+                        ErrorKind.INVALID,
+                        "a link copies at most " + MAX_ACLS + "; create them with Kafka's tools instead");
+            }
+        }
+        Set<AclBinding> known =
+                Stream.of(wanted, present, atSource).flatMap(Set::stream).collect(Collectors.toSet());
+        own = AclLedger.among(known, before.created());
+        seen = AclLedger.among(known, before.seen());
     }
 
-    /** The copied DENYs that reject a client. Each is an exception to a wider ALLOW, or a fence from before the first copy. */
-    static List<AclBinding> possibleFences(Set<String> topics, Acls here, List<AclBinding> own) {
-        return only(
-                own,
-                acl -> !Acls.isAllow(acl)
-                        && concernsClients(acl)
-                        && (acl.pattern().resourceType() == ResourceType.GROUP
-                                || topics.contains(acl.pattern().name()))
-                        && limits(acl, here));
+    /** Release 0.5.0 took revocations at the source for fences, and followed nothing after a switch. These differences stay. */
+    private AclLedger converted(AclLedger old) {
+        Set<AclBinding> narrowed =
+                atSource.stream().flatMap(acl -> scope.narrow(acl).stream()).collect(Collectors.toSet());
+        Set<AclBinding> copies = AclLedger.among(present, old.created());
+        Set<AclBinding> kept = new HashSet<>(copies);
+        kept.removeAll(hasEnded() ? atSource : narrowed);
+        copies.removeAll(kept);
+        List<AclBinding> revoked =
+                only(narrowed, acl -> !present.contains(acl) && (!Acls.isAllow(acl) || !wasFollowed(acl.pattern())));
+        return new AclLedger(
+                AclLedger.fingerprints(copies),
+                Set.of(),
+                AclLedger.fingerprints(revoked),
+                AclLedger.fingerprints(kept));
     }
 
-    private static boolean concernsClients(AclBinding acl) {
-        return acl.entry().operation() == AclOperation.ALL
-                || CLIENT_OPERATIONS.contains(acl.entry().operation());
+    private boolean wasFollowed(ResourcePattern resource) {
+        return resource.resourceType() == ResourceType.TOPIC ? copying.contains(resource.name()) : !copying.isEmpty();
     }
 
-    private static boolean limits(AclBinding deny, Acls acls) {
-        return acls.limitedBy(deny).findAny().isPresent();
+    private boolean hasEnded() {
+        return unfinished.isEmpty() && !finished.isEmpty();
+    }
+
+    /** An ACL stays narrowed if one of its copies was removed here, because its own form would restore that. */
+    private List<AclBinding> copiesOf(AclBinding acl) {
+        boolean keepsForm = scopes
+                && (before.seen().contains(AclScopes.fingerprint(acl))
+                        || scope.narrow(acl).stream()
+                                .noneMatch(copy -> !present.contains(copy)
+                                        && before.seen().contains(AclScopes.fingerprint(copy))));
+        return keepsForm ? only(List.of(acl), scope::selects) : scope.narrow(acl);
+    }
+
+    /** The source has no say over finished topics. */
+    private boolean isFinal(AclBinding acl) {
+        return hasEnded() || (AclScope.concerns(acl, finished) && !AclScope.concerns(acl, unfinished));
+    }
+
+    AclChange change() {
+        if (hasEnded()) {
+            return new AclChange(List.of(), List.of());
+        }
+        Acls forms = new Acls(wanted);
+        Predicate<AclBinding> isReplaced =
+                acl -> forms.on(acl.pattern()).anyMatch(form -> form.entry().equals(acl.entry()));
+        return new AclChange(
+                only(
+                        wanted,
+                        acl -> !present.contains(acl)
+                                && !seen.contains(acl)
+                                && (!isFinal(acl) || scope.narrow(acl).stream().anyMatch(own::contains))),
+                only(present, acl -> isObsolete(acl) && (!isFinal(acl) || isReplaced.test(acl)) && !isShared(acl)));
+    }
+
+    /** An ACL that an operator has created goes only if it is an ALLOW of one of the link's resources, and the source has revoked it. */
+    private boolean isObsolete(AclBinding acl) {
+        return !wanted.contains(acl)
+                && (own.contains(acl)
+                        || (isRevokedAtSource(acl) && scope.narrow(acl).equals(List.of(acl))));
+    }
+
+    private boolean isRevokedAtSource(AclBinding acl) {
+        return seen.contains(acl) && Acls.isAllow(acl) && !atSource.contains(acl) && !wanted.contains(acl);
+    }
+
+    private boolean isShared(AclBinding acl) {
+        return !others.created().isEmpty() && others.created().contains(AclScopes.fingerprint(acl));
+    }
+
+    /** Must be stored before {@code change} is applied. */
+    AclLedger ledger(AclChange change) {
+        Set<AclBinding> joined =
+                AclLedger.among(only(wanted, acl -> present.contains(acl) && !isFinal(acl)), others.scoped());
+        List<AclBinding> left = only(own, acl -> isObsolete(acl) && !isFinal(acl) && isShared(acl));
+
+        Set<AclBinding> created = new HashSet<>(only(own, acl -> present.contains(acl) || wanted.contains(acl)));
+        Set<AclBinding> scoped = AclLedger.among(present, before.scoped());
+        for (Set<AclBinding> acls : List.of(created, scoped)) {
+            acls.addAll(joined);
+            left.forEach(acls::remove);
+        }
+        created.addAll(change.missing());
+        scoped.addAll(scopes ? change.missing() : List.of());
+
+        Set<AclBinding> both = new HashSet<>(only(
+                seen,
+                acl -> present.contains(acl)
+                        ? !own.contains(acl) && isRevokedAtSource(acl)
+                        : wanted.contains(acl) || atSource.contains(acl)));
+        both.addAll(only(wanted, present::contains));
+        Set<String> marked = AclLedger.fingerprints(both);
+        marked.add(AclLedger.CURRENT);
+        return new AclLedger(
+                AclLedger.fingerprints(created),
+                AclLedger.fingerprints(scoped),
+                marked,
+                AclLedger.fingerprints(kept()));
+    }
+
+    /** The source's ACLs that were removed here. */
+    List<AclBinding> removedHere() {
+        return only(wanted, acl -> seen.contains(acl) && !present.contains(acl) && !isFinal(acl));
+    }
+
+    /** The ALLOWs that the source has revoked, and that stay because an operator created them here for other resources too. */
+    List<AclBinding> grantedHere() {
+        return only(present, acl -> isRevokedAtSource(acl) && !isObsolete(acl) && !isFinal(acl));
+    }
+
+    /** See {@link AclLedger#kept}. */
+    Set<AclBinding> kept() {
+        return AclLedger.among(present, before.kept());
     }
 
     static List<AclBinding> only(Collection<AclBinding> acls, Predicate<AclBinding> condition) {

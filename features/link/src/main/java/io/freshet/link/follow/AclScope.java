@@ -3,6 +3,7 @@ package io.freshet.link.follow;
 
 import static io.freshet.link.access.Acls.prefixOf;
 
+import io.freshet.link.access.Acls;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -16,17 +17,19 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Limits the source's ACLs to what a link covers. Control of the source must not grant permissions on anything else in this cluster, so a
- * prefixed or wildcard ACL is narrowed to the linked topics and the selected groups.
+ * prefixed or wildcard ACL is either scoped by the authorizer, or narrowed to the linked topics and the selected groups.
  */
 final class AclScope {
 
     private final TreeSet<String> topics;
+    private final boolean hasGroups;
     private final TreeSet<String> groups = new TreeSet<>();
     private final Set<String> groupPrefixes = new HashSet<>();
 
     /** @param groupPatterns those of the forms {@code name} and {@code prefix.*} also cover groups that no ACL names */
     AclScope(Set<String> topics, List<String> groupPatterns, Collection<AclBinding> atSource) {
         this.topics = new TreeSet<>(topics);
+        hasGroups = !groupPatterns.isEmpty();
         for (String pattern : groupPatterns) {
             if (pattern.matches("[\\w-]*\\.\\*")) {
                 groupPrefixes.add(pattern.substring(0, pattern.length() - 2));
@@ -68,6 +71,26 @@ final class AclScope {
         return narrowed.stream()
                 .map(resource -> new AclBinding(resource, acl.entry()))
                 .toList();
+    }
+
+    /** Whether the link copies an ACL in its own form. A DENY of another resource limits the wider ALLOWs when the migration ends. */
+    boolean selects(AclBinding acl) {
+        ResourceType type = acl.pattern().resourceType();
+        boolean isCopiedType =
+                !topics.isEmpty() && (type == ResourceType.TOPIC || (type == ResourceType.GROUP && hasGroups));
+        return isCopiedType
+                && (prefixOf(acl.pattern()) != null
+                        || !Acls.isAllow(acl)
+                        || !narrow(acl).isEmpty());
+    }
+
+    /** Whether the ACL applies to one of {@code topics}. */
+    static boolean concerns(AclBinding acl, TreeSet<String> topics) {
+        String prefix = prefixOf(acl.pattern());
+        String first = topics.ceiling(prefix == null ? acl.pattern().name() : prefix);
+        return acl.pattern().resourceType() == ResourceType.TOPIC
+                && first != null
+                && (prefix == null ? first.equals(acl.pattern().name()) : first.startsWith(prefix));
     }
 
     private boolean hasSelectedPrefix(String name) {

@@ -3,6 +3,7 @@ package io.freshet.link.state;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What makes a topic's copy differ from the source. It is stored as JSON, so the names of its components are part of the format.
@@ -10,8 +11,13 @@ import java.util.TreeMap;
  * @param topicId of the copy, so that a topic that is deleted and copied again starts without incidents
  * @param divergence why copying has stopped for good, and what to do; empty if it has not
  * @param skipped by partition
+ * @param missedTombstones the first partition from which the source may have removed tombstones before they were copied
  */
-public record CopyIncidents(String topicId, String divergence, Map<Integer, Skipped> skipped) {
+public record CopyIncidents(
+        String topicId,
+        String divergence,
+        Map<Integer, Skipped> skipped,
+        @Nullable Integer missedTombstones) {
     /** Keeps the entry below its maximum size. */
     private static final int MAX_PARTITIONS = 80;
 
@@ -31,13 +37,17 @@ public record CopyIncidents(String topicId, String divergence, Map<Integer, Skip
 
     /** The first divergence is kept. */
     public CopyIncidents withDivergence(String message) {
-        return divergence.isEmpty() ? new CopyIncidents(topicId, message, skipped) : this;
+        return divergence.isEmpty() ? new CopyIncidents(topicId, message, skipped, missedTombstones) : this;
     }
 
     /** Unchanged if too many other partitions have skipped offsets. */
     public CopyIncidents withSkipped(int partition, long startOffset, long endOffset) {
         Map<Integer, Skipped> next = new TreeMap<>(skipped);
         next.merge(partition, new Skipped(startOffset, endOffset, endOffset - startOffset), Skipped::plus);
-        return next.size() > MAX_PARTITIONS ? this : new CopyIncidents(topicId, divergence, next);
+        return next.size() > MAX_PARTITIONS ? this : new CopyIncidents(topicId, divergence, next, missedTombstones);
+    }
+
+    public CopyIncidents withMissedTombstones(int partition) {
+        return missedTombstones == null ? new CopyIncidents(topicId, divergence, skipped, partition) : this;
     }
 }

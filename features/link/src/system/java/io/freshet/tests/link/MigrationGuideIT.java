@@ -16,11 +16,13 @@ import io.freshet.tests.kit.cluster.EmbeddedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -81,11 +83,13 @@ class MigrationGuideIT {
                 Batches.awaitEqual(source.admin(), cluster.admin, topic);
 
                 follow("Switch");
+                await().until(() -> !mayWrite(kafka));
                 write(moved);
                 Batches.awaitEqual(source.admin(), cluster.admin, topic);
                 commit(cluster.admin);
 
                 follow("Return to the source");
+                await().until(() -> mayWrite(kafka));
                 assertThat(committed(source.admin())).isEqualTo(end);
                 write(moved);
                 Batches.awaitEqual(source.admin(), cluster.admin, topic);
@@ -96,7 +100,28 @@ class MigrationGuideIT {
                 write(moved);
                 assertThat(endOf(cluster.admin)).isEqualTo(end);
                 assertThat(endOf(source.admin())).isEqualTo(end - RECORDS);
+                assertThat(cluster.admin
+                                .describeAcls(AclBindingFilter.ANY)
+                                .values()
+                                .get())
+                        .extracting(acl ->
+                                acl.entry().principal() + " " + acl.pattern().name())
+                        .containsExactlyInAnyOrder("User:shop orders", "User:shop *", "User:admin kafka-cluster");
             }
+        }
+    }
+
+    private boolean mayWrite(String bootstrap) throws Exception {
+        Map<String, Object> settings = new HashMap<>(as("shop"));
+        settings.put("bootstrap.servers", bootstrap);
+        try (Admin shop = Admin.create(settings)) {
+            return shop
+                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
+                    .allMatch(described -> described.authorizedOperations().contains(WRITE));
         }
     }
 

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +112,25 @@ class PartitionCopyTest implements CopySource, Clock {
 
     private void failOver() {
         open(stream.reopened(stream.leaderEpoch() + 1, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGapAfterALagBeyondTheRetentionOfTombstonesIsRemembered(boolean lags) {
+        fixture.topicConfig.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "60000"));
+        open(new ScriptedStream(0));
+        source.add(plain(3, "a"));
+        run();
+        nowNs += TimeUnit.MINUTES.toNanos(lags ? 2 : 0);
+        source.add(plain(9, "b"));
+
+        run();
+        failOver();
+        run();
+
+        assertThat(baseOffsets(0, 1 << 20)).containsExactly(3L, 9L);
+        assertThat(copy.progress().status(0).skipped().contains("delete.retention.ms"))
+                .isEqualTo(lags);
     }
 
     @Test

@@ -48,7 +48,7 @@ class CommandsTest {
     }
 
     @Test
-    void aReturnSucceedsWithAWarningIfTheAclsCannotBeCompared() {
+    void aReturnSucceedsWithAWarningIfTheFenceCannotBeLifted() {
         FakeClusters fake = new FakeClusters(Phase.SWITCHED);
         var withAcls = new Link.Selection(List.of(), List.of(), true, false);
         fake.store
@@ -59,7 +59,7 @@ class CommandsTest {
 
         CutoverResult result = fake.commands.returnToSource(ALL);
         assertThat(result.succeeded()).isTrue();
-        assertThat(result.warnings()).singleElement().asString().contains("no route", "restores the ACLs");
+        assertThat(result.warnings()).singleElement().asString().contains("no route", "may still be fenced");
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
 
 /** Two equal clusters with the topics a and b, a quorum and a clock. Each call is a step, before which a test can interfere. */
@@ -175,8 +174,25 @@ final class FakeClusters implements Clusters, Clock {
     }
 
     @Override
-    public CompletableFuture<List<AclBinding>> uncopiedAcls(Link link, List<String> topics) {
-        return CompletableFuture.failedFuture(new IllegalStateException("no route"));
+    public CompletableFuture<List<String>> switchWarnings(Link link, List<String> topics) {
+        return done(List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> fence(Link link, List<String> topics) {
+        return done(List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> unfence(Link link, List<String> topics) {
+        return link.selection().acls()
+                ? CompletableFuture.failedFuture(new IllegalStateException("no route"))
+                : done(List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> endScopes(Link link, boolean keepsAcls) {
+        return done(List.of());
     }
 
     @Override

@@ -54,17 +54,6 @@ class AclComparisonTest {
     }
 
     @Test
-    void thePermissionsOfTheLinksUserDoNotHideAnEarlyFence() {
-        List<AclBinding> fenced = acls("ALLOW link ALL TOPIC *", "ALLOW link READ GROUP *", "ALLOW bob READ TOPIC *");
-        assertThat(compare(fenced, fenced).unusable(STRICT, "User:*", "User:link"))
-                .extracting(ResourcePattern::name)
-                .containsExactly("orders", "a-app");
-        assertThat(compare(fenced, acls("ALLOW eve WRITE TOPIC ord+", "ALLOW bob READ GROUP *"))
-                        .unusable(STRICT, "User:*", "User:link"))
-                .isEmpty();
-    }
-
-    @Test
     void commandsAreQuotedForAShell() {
         assertThat(AclCommands.of("--add", acls("ALLOW o'hara READ GROUP $a+")))
                 .containsExactly(

@@ -3,9 +3,14 @@ package io.freshet.link.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.link.access.Acls;
+import io.freshet.link.access.Fence;
+import io.freshet.link.state.LinkedTopic;
+import io.freshet.link.state.Phase;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -15,44 +20,206 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+/** Rounds of a link with the topics orders-a and orders-b. */
 class AclPlanTest {
-    @Test
-    void aKeptAllowKeepsItsExceptionsButAdministrationIsRevoked() {
-        List<AclBinding> own = acls("ALLOW * READ TOPIC a", "DENY bob READ TOPIC a", "ALLOW bob DELETE TOPIC a");
-        AclPlan plan = AclPlan.of(Set.of(), Set.copyOf(own), own, acl -> true);
-        assertThat(plan.kept()).isEqualTo(own.subList(0, 2));
-        assertThat(plan.change().revoked()).containsExactly(own.get(2));
+    private static final AclLedger NONE = new AclLedger(Set.of(), Set.of(), Set.of(), Set.of());
+
+    private final Map<String, Phase> topics =
+            new TreeMap<>(Map.of("orders-a", Phase.COPYING, "orders-b", Phase.COPYING));
+    private final Set<AclBinding> source = new HashSet<>();
+    private final Set<AclBinding> here = new HashSet<>();
+    private AclLedger ledger = NONE;
+    private AclLedger others = NONE;
+    private boolean scopes = true;
+
+    /** The second round must change nothing. */
+    private AclPlan settle() {
+        round();
+        Set<AclBinding> once = Set.copyOf(here);
+        AclPlan plan = round();
+        assertThat(here).isEqualTo(once);
+        return plan;
+    }
+
+    private AclPlan round() {
+        List<LinkedTopic> linked = topics.entrySet().stream()
+                .map(topic -> LinkedTopic.copying(topic.getKey(), "old", "", 0).next(topic.getValue(), 0, ""))
+                .toList();
+        AclPlan plan =
+                new AclPlan(linked, List.of("shop.*"), Set.copyOf(source), Set.copyOf(here), ledger, others, scopes);
+        AclChange change = plan.change();
+        ledger = plan.ledger(change).withSeen(change.missing());
+        change.apply(here::addAll, acls -> acls.forEach(here::remove));
+        return plan;
+    }
+
+    private static void remove(Set<AclBinding> cluster, String... acls) {
+        acls(acls).forEach(acl -> assertThat(cluster.remove(acl)).isTrue());
+    }
+
+    private void assertHere(String... acls) {
+        assertThat(here).containsExactlyInAnyOrderElementsOf(acls(acls));
     }
 
     @Test
-    void nothingIsKeptForWhatHasLeftTheLink() {
-        List<AclBinding> own = acls("ALLOW * READ TOPIC a", "DENY bob READ TOPIC a");
-        assertThat(AclPlan.of(Set.of(), Set.copyOf(own), own, acl -> false)
-                        .change()
-                        .revoked())
-                .isEqualTo(own);
+    void copiesKeepTheirFormAndAreScoped() {
+        String[] copied = {
+            "ALLOW bob READ TOPIC *",
+            "ALLOW eve WRITE TOPIC pay+",
+            "DENY bob READ TOPIC hr",
+            "ALLOW bob READ GROUP shop"
+        };
+        source.addAll(acls(copied));
+        source.addAll(
+                acls("ALLOW eve READ TOPIC hr", "ALLOW eve READ GROUP other", "ALLOW eve WRITE TRANSACTIONAL_ID *"));
+
+        settle();
+
+        assertHere(copied);
+        assertThat(ledger.scoped()).isEqualTo(AclLedger.fingerprints(here));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPYING", "SWITCHED"})
+    void aRevocationInEitherClusterHolds(Phase phase) {
+        source.addAll(acls("ALLOW bob READ TOPIC orders+", "ALLOW eve READ TOPIC orders-a"));
+        round();
+        topics.replaceAll((_, _) -> phase);
+        remove(here, "ALLOW bob READ TOPIC orders+");
+        remove(source, "ALLOW eve READ TOPIC orders-a");
+        source.addAll(acls("DENY eve READ TOPIC *"));
+        assertThat(settle().removedHere()).isEqualTo(acls("ALLOW bob READ TOPIC orders+"));
+        topics.replaceAll((_, _) -> Phase.COPYING);
+        settle();
+        assertHere("DENY eve READ TOPIC *");
+
+        remove(source, "ALLOW bob READ TOPIC orders+");
+        settle();
+        source.addAll(acls("ALLOW bob READ TOPIC orders+"));
+        settle();
+        assertHere("DENY eve READ TOPIC *", "ALLOW bob READ TOPIC orders+");
     }
 
     @Test
-    void aBanFromBeforeTheFirstCopyIsCopied() {
-        List<AclBinding> wanted = acls("ALLOW bob WRITE TOPIC a", "DENY bob WRITE TOPIC a");
+    void anAclWhoseCreationFailedIsNotTakenForARevokedOne() {
+        source.addAll(acls("ALLOW bob READ TOPIC *"));
+        ledger = new AclLedger(
+                AclLedger.fingerprints(source), AclLedger.fingerprints(source), Set.of(AclLedger.CURRENT), Set.of());
 
-        assertThat(AclPlan.of(Set.copyOf(wanted), Set.of(), List.of(), acl -> true)
-                        .change()
-                        .missing())
-                .hasSameElementsAs(wanted);
+        settle();
+
+        assertHere("ALLOW bob READ TOPIC *");
     }
 
     @Test
-    void everyDenyOfAnEarlyFenceIsListed() {
-        List<AclBinding> all = acls(
-                "DENY bob DESCRIBE TOPIC a",
-                "DENY bob READ GROUP g",
-                "ALLOW bob WRITE TOPIC a",
-                "ALLOW bob READ GROUP g");
+    void theSourceCannotRemoveWhatProtectsOrServesOtherTopics() {
+        here.addAll(acls("ALLOW bob READ TOPIC *", "DENY eve READ TOPIC orders-a", "ALLOW eve WRITE TOPIC orders-a"));
+        source.addAll(here);
+        settle();
+        assertThat(ledger.scoped()).isEmpty();
 
-        assertThat(AclPlan.possibleFences(Set.of("a"), new Acls(all), all)).isEqualTo(all.subList(0, 2));
+        source.clear();
+
+        assertThat(settle().grantedHere()).isEqualTo(acls("ALLOW bob READ TOPIC *"));
+        assertHere("ALLOW bob READ TOPIC *", "DENY eve READ TOPIC orders-a");
+    }
+
+    @Test
+    void finishedTopicsKeepTheirAclsWhenTheSourceIsCleanedUp() {
+        source.addAll(
+                acls("ALLOW bob READ TOPIC orders-a+", "ALLOW bob READ TOPIC orders-a", "ALLOW eve READ TOPIC *"));
+        settle();
+        topics.put("orders-a", Phase.FINISHED);
+
+        source.clear();
+        source.addAll(acls("DENY * ALL TOPIC orders-a"));
+        settle();
+
+        assertHere("ALLOW bob READ TOPIC orders-a+", "ALLOW bob READ TOPIC orders-a");
+    }
+
+    @Test
+    void aTopicThatLeavesTheLinkAndReturnsGetsItsAclsAgain() {
+        source.addAll(acls("ALLOW bob READ TOPIC orders-a"));
+        settle();
+        topics.remove("orders-a");
+        settle();
+        assertHere();
+
+        topics.put("orders-a", Phase.COPYING);
+        settle();
+
+        assertHere("ALLOW bob READ TOPIC orders-a");
+    }
+
+    @Test
+    void anAclOfAnotherLinkIsJoinedAndLeft() {
+        source.addAll(acls("ALLOW bob READ TOPIC *"));
+        here.addAll(source);
+        others = new AclLedger(AclLedger.fingerprints(here), AclLedger.fingerprints(here), Set.of(), Set.of());
+        settle();
+        assertThat(ledger.scoped()).isEqualTo(others.scoped());
+
+        source.clear();
+        settle();
+
+        assertHere("ALLOW bob READ TOPIC *");
+        assertThat(ledger.scoped()).isEmpty();
+    }
+
+    /** It has kept the fenced ACL of shop. Eve's copy for the switched topic was revoked here. */
+    private void copyAsEarlierRelease() {
+        source.addAll(acls("ALLOW bob READ TOPIC orders+", "ALLOW eve READ TOPIC *"));
+        here.addAll(acls(
+                "ALLOW bob READ TOPIC orders-a",
+                "ALLOW bob READ TOPIC orders-b",
+                "ALLOW eve READ TOPIC orders-b",
+                "ALLOW shop WRITE TOPIC orders-a"));
+        ledger = new AclLedger(AclLedger.fingerprints(here), Set.of(), Set.of(), Set.of());
+        source.addAll(acls("DENY shop WRITE TOPIC orders-b"));
+    }
+
+    @Test
+    void aLinkOfAnEarlierReleaseIsConvertedWithoutChangingAPermission() {
+        copyAsEarlierRelease();
+        topics.put("orders-a", Phase.SWITCHED);
+        Set<AclBinding> before = Set.copyOf(here);
+        scopes = false;
+        settle();
+        assertThat(here).isEqualTo(before);
+
+        scopes = true;
+
+        assertThat(settle().kept()).containsExactlyElementsOf(acls("ALLOW shop WRITE TOPIC orders-a"));
+        assertHere("ALLOW bob READ TOPIC orders+", "ALLOW eve READ TOPIC orders-b", "ALLOW shop WRITE TOPIC orders-a");
+    }
+
+    @Test
+    void theCopiesOfAFinishedLinkOfAnEarlierReleaseAreOnlyReported() {
+        copyAsEarlierRelease();
+        topics.replaceAll((_, _) -> Phase.FINISHED);
+        Set<AclBinding> before = Set.copyOf(here);
+
+        assertThat(settle().kept()).isEqualTo(before).isEqualTo(here);
+    }
+
+    @Test
+    void aFenceIsToldFromADenyAndStopsTheWriters() {
+        source.addAll(acls("ALLOW shop ALL TOPIC ord+", "ALLOW eve WRITE TOPIC *", "DENY eve WRITE TOPIC orders-a"));
+        Set<AclBinding> ofClients = Set.copyOf(source);
+        source.addAll(acls("ALLOW CN=link WRITE TOPIC *", "ALLOW CN=link WRITE TRANSACTIONAL_ID freshet-link-+"));
+        Set<String> own = Fence.principalsOfLink(source, "User:");
+        Map<String, Set<String>> writers = Fence.writers(source, topics.keySet(), own);
+        assertThat(writers).isEqualTo(Map.of("User:shop", topics.keySet(), "User:eve", Set.of("orders-b")));
+
+        source.addAll(Fence.of(writers));
+
+        assertThat(Fence.writers(source, topics.keySet(), own)).isEmpty();
+        assertThat(Fence.in(source, _ -> true)).isEqualTo(writers);
+        assertThat(Fence.ofClients(source, "User:")).isEqualTo(ofClients);
     }
 
     /** From text such as {@code ALLOW bob READ TOPIC ord+}, where a plus marks a prefix. */

@@ -3,10 +3,13 @@ package io.freshet.tests.link.random;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.link.access.Fence;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
@@ -40,34 +43,37 @@ final class AccessSteps {
         return topic.producerSide().equals(scenario.freshet) && !fenced.contains(topic);
     }
 
-    /** The moved producer must keep working. */
+    /** As the commands of the gate {@code fence} do. The moved producer must keep working. */
     void fence(Topic topic) throws Exception {
-        scenario.source.permit(Side.APP, AclOperation.WRITE, resource(topic.name), false);
+        scenario.source.admin().createAcls(fenceOf(List.of(topic.name))).all().get();
         fenced.add(topic);
     }
 
     void unfence(Topic topic) throws Exception {
         if (fenced.remove(topic)) {
-            scenario.source.permit(Side.APP, AclOperation.WRITE, resource(topic.name), true);
-            scenario.clusters.awaitMetadata();
+            unfence(List.of(topic.name));
         }
     }
 
-    /** A revocation at the source alone is a fence, so the operator revokes in both clusters. */
+    void unfence(List<String> topics) throws Exception {
+        scenario.source
+                .admin()
+                .deleteAcls(fenceOf(topics).reversed().stream()
+                        .map(AclBinding::toFilter)
+                        .toList())
+                .all()
+                .get();
+        scenario.clusters.awaitMetadata();
+    }
+
+    private static List<AclBinding> fenceOf(List<String> topics) {
+        return Fence.of(Map.of("User:" + Side.APP, Set.copyOf(topics)));
+    }
+
     void toggleGuest(Topic topic) throws Exception {
         boolean isAllowed = !openToGuest.remove(topic) && openToGuest.add(topic);
-        boolean revokesCopy = !isAllowed && scenario.operator.serves(scenario.freshet, topic.name);
-        if (revokesCopy) {
-            Side.eventually(
-                    "the guest's ACL is copied",
-                    () -> assertThat(scenario.freshet.shows(Side.GUEST, List.of(topic.name)))
-                            .isTrue());
-        }
         scenario.source.permit(Side.GUEST, AclOperation.READ, resource(topic.name), isAllowed);
         scenario.clusters.awaitMetadata();
-        if (revokesCopy) {
-            scenario.freshet.permit(Side.GUEST, AclOperation.READ, resource(topic.name), false);
-        }
     }
 
     /** After a switch, the guest is neither locked out nor let in. */

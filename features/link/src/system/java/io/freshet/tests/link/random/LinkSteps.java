@@ -31,7 +31,16 @@ record LinkSteps(Scenario scenario, Operator operator, ClientSteps clients, Acce
     }
 
     void switchOver(List<String> topics) throws Exception {
-        moveWhileWriting("switch", topics);
+        try {
+            moveWhileWriting("switch", topics);
+        } catch (Rejection e) {
+            if (e.toString().contains("stays fenced")) {
+                access.unfence(topics.stream()
+                        .filter(topic -> operator.is(topic, Phase.COPYING))
+                        .toList());
+            }
+            throw e;
+        }
         for (Topic topic : named(topics)) {
             topic.assertEnds(scenario.freshet);
             access.assertGuest(topic);
@@ -120,6 +129,9 @@ record LinkSteps(Scenario scenario, Operator operator, ClientSteps clients, Acce
         } finally {
             ended.countDown();
             writes.get();
+            if (command.equals("return")) {
+                scenario.clusters.awaitMetadata(); // it has lifted the fence
+            }
         }
         scenario.clusters.awaitFreshetMetadata();
         clients.followPhases();

@@ -114,7 +114,7 @@ final class Operator {
     }
 
     private CutoverResult move(String command, List<String> topics, Set<Gate> accepted) throws Rejection {
-        return send(command, new LinkRequests.Move(link, topics, 0, accepted, false), CutoverResult.class);
+        return send(command, new LinkRequests.Move(link, topics, 0, accepted, false, true), CutoverResult.class);
     }
 
     private static List<String> findings(CutoverResult result) {

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.follow;
+
+import io.freshet.broker.authorization.AclScopes;
+import io.freshet.link.state.Link;
+import io.freshet.link.state.LinkStore;
+import io.freshet.link.state.Links;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclBinding;
+
+/**
+ * What a link remembers of the ACLs that it follows, as fingerprints.
+ *
+ * @param created by the link. Each is stored before its ACL is created
+ * @param scoped those of them that apply only to the link's topics and groups; see {@link AclScopes}
+ * @param seen in both clusters. Such an ACL that only one cluster still has was removed in the other
+ * @param kept the copies of release 0.5.0 that the source does not have, and that only an operator can judge
+ */
+record AclLedger(Set<String> created, Set<String> scoped, Set<String> seen, Set<String> kept) {
+    static final String CREATED = "acls";
+
+    /** Always among {@link #seen}, which release 0.5.0 does not store. */
+    static final String CURRENT = "-";
+
+    private static final String SEEN = "acls-seen";
+    private static final String KEPT = "acls-kept";
+
+    static AclLedger of(Links links, String link) {
+        return new AclLedger(
+                links.created(link, CREATED),
+                links.created(link, AclScopes.KIND),
+                links.created(link, SEEN),
+                links.created(link, KEPT));
+    }
+
+    boolean isOfEarlierRelease() {
+        return !created.isEmpty() && !seen.contains(CURRENT);
+    }
+
+    AclLedger withSeen(Collection<AclBinding> acls) {
+        Set<String> all = new HashSet<>(seen);
+        all.addAll(fingerprints(acls));
+        return new AclLedger(created, scoped, all, kept);
+    }
+
+    LinkStore.Change addTo(LinkStore.Change change, Link link) {
+        return change.put(link)
+                .putCreated(link, CREATED, created)
+                .putCreated(link, AclScopes.KIND, scoped)
+                .putCreated(link, SEEN, seen)
+                .putCreated(link, KEPT, kept);
+    }
+
+    static Set<String> fingerprints(Collection<AclBinding> acls) {
+        return acls.stream().map(AclScopes::fingerprint).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    static Set<AclBinding> among(Collection<AclBinding> acls, Set<String> fingerprints) {
+        return acls.stream()
+                .filter(acl -> !fingerprints.isEmpty() && fingerprints.contains(AclScopes.fingerprint(acl)))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.follow;
+
+import io.freshet.link.access.AclCommands;
+import io.freshet.link.access.Acls;
+import io.freshet.link.access.Fence;
+import io.freshet.link.access.OpenAccess;
+import io.freshet.link.context.LinkContext;
+import io.freshet.link.follow.FollowStatus.Subject;
+import io.freshet.link.state.Link;
+import io.freshet.link.state.LinkedTopic;
+import io.freshet.link.state.Links;
+import io.freshet.link.state.Phase;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeAclsOptions;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One round of following the source's ACLs, until the link's topics are finished. It blocks. */
+record AclRound(LinkContext context, Clusters clusters, Link link, Findings findings) {
+    private static final Logger LOG = LoggerFactory.getLogger(AclRound.class);
+
+    void run(Admin source) {
+        Links seen = context.store().current();
+        List<LinkedTopic> topics = seen.topicsOf(link.name());
+        AclLedger before = AclLedger.of(seen, link.name());
+        boolean hasEnded = !topics.isEmpty() && topics.stream().allMatch(topic -> topic.phase() == Phase.FINISHED);
+        if (topics.isEmpty() && before.created().isEmpty()) {
+            return;
+        }
+        if (hasEnded && !before.isOfEarlierRelease()) {
+            noteKept(AclLedger.among(Acls.in(context.broker().metadata().image()), before.kept()));
+            return;
+        }
+        Collection<AclBinding> all = Calls.await(
+                source.describeAcls(AclBindingFilter.ANY, new DescribeAclsOptions().timeoutMs(Calls.TIMEOUT_MS))
+                        .values());
+        String principal = context.sources().settings(link).likelyPrincipal();
+        CopiedAcls copied = new CopiedAcls(context, link);
+        AclPlan plan = new AclPlan(
+                topics,
+                link.selection().groups(),
+                Fence.ofClients(all, principal),
+                copied.present(),
+                before,
+                copied.ofOtherLinks(seen),
+                copied.areScoped());
+        AclChange planned = plan.change();
+        AclChange change = new AclChange(withoutOpenAccess(planned.missing()), planned.revoked());
+        AclLedger next = plan.ledger(change);
+        report(plan, next);
+        noteWriters(Fence.writers(
+                all,
+                topics.stream()
+                        .filter(topic -> topic.phase().isFed() && topic.hasWayBack())
+                        .map(LinkedTopic::name)
+                        .toList(),
+                Fence.principalsOfLink(all, principal)));
+        if (seen.link(link.name()).equals(Optional.of(link)) && (next.equals(before) || copied.store(seen, next))) {
+            apply(change, copied);
+        }
+    }
+
+    private void apply(AclChange change, CopiedAcls copied) {
+        Admin local = clusters.local();
+        change.apply(
+                acls -> {
+                    if (!acls.isEmpty()) {
+                        Calls.await(local.createAcls(acls).all());
+                        LOG.info("Link {} added {} ACLs", link.name(), acls.size());
+                        if (!copied.confirm(acls)) {
+                            copied.delete(local, acls); // without the link, they would apply to all topics
+                        }
+                    }
+                },
+                acls -> copied.delete(local, acls));
+    }
+
+    /** At a source that requires authentication, {@code User:*} does not include anonymous clients. Here it may. */
+    private List<AclBinding> withoutOpenAccess(List<AclBinding> missing) {
+        OpenAccess access = OpenAccess.of(context.broker());
+        if (link.allowsOpenAccess()
+                || !context.sources().authenticates(link)
+                || missing.stream().noneMatch(access::isOpenedBy)
+                || access.warning().isPresent()) {
+            return missing;
+        }
+        findings.problem(
+                Subject.ACL,
+                "",
+                "ACLs that would let anonymous clients write to the source are not copied."
+                        + " Require authentication on this cluster's listeners, or run freshet link update " + link
+                        + " " + OpenAccess.OPTION);
+        return AclPlan.only(missing, acl -> !access.isOpenedBy(acl));
+    }
+
+    private void report(AclPlan plan, AclLedger next) {
+        List<AclBinding> removed = plan.removedHere();
+        note(
+                "A permission was revoked here, but the source still grants it, and has the same records. To revoke it there too, remove the ACL that grants it: ",
+                "--remove",
+                AclPlan.only(removed, Acls::isAllow));
+        note(
+                "A DENY of the source is not in effect here, because it was removed here or came during release 0.5.0. To apply it, run: ",
+                "--add",
+                AclPlan.only(removed, acl -> !Acls.isAllow(acl)));
+        note(
+                "The source has revoked a permission that was also granted in this cluster. To revoke it here too, run: ",
+                "--remove",
+                plan.grantedHere());
+        noteKept(plan.kept());
+        if (!next.scoped().isEmpty()) {
+            findings.note(
+                    Subject.ACL,
+                    "",
+                    next.scoped().size()
+                            + " copied ACLs apply only to the link's topics and groups until the last topic is finished."
+                            + " Those of the cluster, of transactional IDs and of the link's user are not copied.");
+        }
+    }
+
+    private void noteKept(Collection<AclBinding> kept) {
+        note(
+                "Release 0.5.0 has left a copy that the source does not have in this form, and that no revocation of another ACL removes."
+                        + " Add the ACL that should replace it, if any, and run: ",
+                "--remove",
+                kept);
+    }
+
+    private void noteWriters(Map<String, Set<String>> writers) {
+        writers.keySet().removeAll(Set.of(Acls.EVERYONE, Acls.ANONYMOUS));
+        AclCommands.ofFence("--add", writers)
+                .forEach(command -> findings.note(
+                        Subject.ACL,
+                        "",
+                        "A principal can write to switched topics at the source, where its records would be lost. To fence it, run there: "
+                                + command));
+    }
+
+    private void note(String text, String action, Collection<AclBinding> acls) {
+        AclCommands.of(action, acls).forEach(command -> findings.note(Subject.ACL, "", text + command));
+    }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.follow;
+
+import io.freshet.broker.authorization.AclScopes;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.link.access.Acls;
+import io.freshet.link.context.LinkContext;
+import io.freshet.link.state.Link;
+import io.freshet.link.state.LinkStore;
+import io.freshet.link.state.Links;
+import io.freshet.metadata.FreshetVersion;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourceType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ACLs that a link has created in this cluster. It blocks. */
+public record CopiedAcls(LinkContext context, Link link) {
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedAcls.class);
+    private static final int ATTEMPTS = 20;
+
+    /** Whether copies keep their form. Plugins and earlier releases cannot limit an ACL to the link's topics and groups. */
+    public boolean areScoped() {
+        return FreshetVersion.of(context.broker().metadata().image()) >= FreshetVersion.SCOPED_ACLS
+                && !context.broker().endpoints().permissions().isPlugin();
+    }
+
+    /** All ACLs of this cluster. From a lagging broker's, the link would conclude that what it has just created was revoked. */
+    Set<AclBinding> present() {
+        Calls.await(context.broker().metadata().controller().barrier());
+        return Acls.in(context.broker().metadata().image());
+    }
+
+    AclLedger ofOtherLinks(Links links) {
+        Set<String> created = new HashSet<>();
+        Set<String> scoped = new HashSet<>();
+        others(links).forEach(other -> {
+            created.addAll(links.created(other.name(), AclLedger.CREATED));
+            scoped.addAll(links.created(other.name(), AclScopes.KIND));
+        });
+        return new AclLedger(created, scoped, Set.of(), Set.of());
+    }
+
+    private Stream<Link> others(Links links) {
+        return links.all().stream().filter(other -> !other.name().equals(link.name()));
+    }
+
+    /** False if a link has changed since {@code seen}. Two links must not both leave an ACL to the other. */
+    boolean store(Links seen, AclLedger next) {
+        return store(seen, next, Set.of());
+    }
+
+    private boolean store(Links seen, AclLedger next, Set<String> released) {
+        LinkStore.Change change = next.addTo(context.store().change(seen), seen.require(link.name()));
+        others(seen).forEach(other -> {
+            Set<String> scoped = new HashSet<>(seen.created(other.name(), AclScopes.KIND));
+            scoped.removeAll(released);
+            change.putCreated(other, AclScopes.KIND, scoped);
+        });
+        return Calls.await(change.commit());
+    }
+
+    /** Records that both clusters have had the ACLs, so that a revocation before the next round holds. False if the link was deleted. */
+    boolean confirm(List<AclBinding> created) {
+        return update(seen -> store(seen, AclLedger.of(seen, link.name()).withSeen(created)));
+    }
+
+    private boolean update(Predicate<Links> attempt) {
+        for (int i = 0; i < ATTEMPTS; i++) {
+            Calls.await(context.broker().metadata().controller().barrier());
+            Links seen = context.store().current();
+            if (seen.link(link.name()).isEmpty()) {
+                return false;
+            }
+            if (attempt.test(seen)) {
+                return true;
+            }
+        }
+        throw new FreshetException(ErrorKind.UNAVAILABLE, "The links are being changed concurrently; retry");
+    }
+
+    void delete(Admin local, Collection<AclBinding> acls) {
+        if (!acls.isEmpty()) {
+            Calls.await(local.deleteAcls(acls.stream().map(AclBinding::toFilter).toList())
+                    .all());
+            LOG.info("Link {} removed {} ACLs", link.name(), acls.size());
+        }
+    }
+
+    /** The ALLOWs of the source for these topics that were revoked here. */
+    public List<AclBinding> revoked(Collection<AclBinding> atSource, Collection<String> topics) {
+        Set<AclBinding> present = present();
+        AclScope scope = new AclScope(Set.copyOf(topics), link.selection().groups(), atSource);
+        Set<String> seen = AclLedger.of(context.store().current(), link.name()).seen();
+        return AclPlan.only(atSource, acl -> {
+            List<AclBinding> copies = Acls.isAllow(acl) ? scope.narrow(acl) : List.of();
+            return !copies.isEmpty()
+                    && !present.contains(acl)
+                    && (seen.contains(AclScopes.fingerprint(acl))
+                            || !present.containsAll(AclLedger.among(copies, seen)));
+        });
+    }
+
+    /** By each scoped ACL, the resources outside the link that {@link #release} would apply it to. */
+    public Map<AclBinding, List<String>> reach(Supplier<Set<String>> groups) {
+        Set<AclBinding> scoped = AclLedger.among(
+                present(), AclLedger.of(context.store().current(), link.name()).scoped());
+        if (scoped.isEmpty()) {
+            return Map.of();
+        }
+        AclScopes scopes = new AclScopes(context.broker().metadata().links());
+        Acls acls = new Acls(scoped);
+        Map<AclBinding, Set<String>> links = scoped.stream().collect(Collectors.toMap(acl -> acl, scopes::linksOf));
+        Map<AclBinding, List<String>> reach = new HashMap<>();
+        Stream.concat(
+                        context.broker().metadata().image().topics().topicsByName().keySet().stream()
+                                .filter(name -> !name.startsWith("__"))
+                                .map(name -> Acls.literal(ResourceType.TOPIC, name)),
+                        groups.get().stream().map(name -> Acls.literal(ResourceType.GROUP, name)))
+                .forEach(resource -> {
+                    Set<String> covering = scopes.linksOf(resource.resourceType(), resource.name());
+                    acls.on(resource)
+                            .filter(acl -> Collections.disjoint(links.getOrDefault(acl, Set.of()), covering))
+                            .forEach(acl -> reach.computeIfAbsent(acl, _ -> new ArrayList<>())
+                                    .add(resource.name()));
+                });
+        return reach;
+    }
+
+    /** Makes the scoped ACLs ordinary ones. */
+    public void release() {
+        update(seen -> {
+            AclLedger now = AclLedger.of(seen, link.name());
+            return now.scoped().isEmpty()
+                    || store(seen, new AclLedger(now.created(), Set.of(), now.seen(), now.kept()), now.scoped());
+        });
+    }
+
+    /** Deletes the scoped ACLs that no other link has copied. */
+    public void discard(Admin local) {
+        update(seen -> {
+            AclLedger now = AclLedger.of(seen, link.name());
+            Set<AclBinding> acls = AclLedger.among(present(), now.scoped());
+            acls.removeAll(AclLedger.among(acls, ofOtherLinks(seen).scoped()));
+            new AclChange(List.of(), List.copyOf(acls)).apply(_ -> {}, some -> delete(local, some));
+            return now.scoped().isEmpty()
+                    || store(seen, new AclLedger(now.created(), Set.of(), now.seen(), now.kept()));
+        });
+    }
+}
