@@ -46,15 +46,6 @@ public final class Acls {
         return candidates.filter(acl -> covers(acl.pattern(), pattern) || covers(pattern, acl.pattern()));
     }
 
-    /** The ALLOWs from which {@code deny} takes something away. */
-    public Stream<AclBinding> limitedBy(AclBinding deny) {
-        return on(deny.pattern())
-                .filter(acl -> isAllow(acl)
-                        && shareClients(acl, deny)
-                        && (deny.entry().operation() == AclOperation.ALL
-                                || includes(acl, deny.entry().operation())));
-    }
-
     /** The parts of the permission that a DENY applies to, each with that DENY as its key. */
     public Map<AclBinding, AclBinding> denials(AclBinding permission) {
         AccessControlEntry entry = permission.entry();
