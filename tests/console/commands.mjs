@@ -9,6 +9,7 @@ import { writeFileSync } from "node:fs";
 import { behindAPath, fill, launch, logIn, open } from "./browser.mjs";
 
 const [, , home, cwd, source, sourceConsole, tools, pictures] = process.argv;
+const NEW_PASSWORD = " a [$ec\\ret], é😀 "; // SecuredConsoleST authenticates with it
 const GROUP = "my-group";
 const ODD = `it's "$odd" & more`;
 const browser = await launch();
@@ -26,7 +27,7 @@ async function go(route) {
 
 /** A consumer runs until it has printed `until`. A command with `rejection` must reach the cluster and fail with that message. */
 async function run(text, { input = "", until, rejection, edit = (same) => same } = {}) {
-  const shell = spawn("bash", ["-c", edit(text)], { cwd, detached: true, env: { ...process.env, PASSWORD: "a $ecret" } });
+  const shell = spawn("bash", ["-c", edit(text)], { cwd, detached: true, env: { ...process.env, PASSWORD: NEW_PASSWORD } });
   const stop = () => process.kill(-shell.pid);
   const timer = setTimeout(stop, 90_000);
   let output = "";
@@ -95,6 +96,9 @@ async function topicsAndGroups() {
   await inDialog("topics", "Create a topic", { Name: "a.b", Settings: "cleanup.policy=compact,delete" });
   await inDialog("topics/a.b", "Add partitions to");
   await inDialog("topics/a.b/settings", "Edit cleanup.policy", { Value: "delete,compact" }, { filter: "cleanup.policy" });
+  const types = '"é[0]":json';
+  await inDialog("topics/a.b/settings", "Edit table.column.types", { Value: types }, { filter: "table.column.types" });
+  await shows("topics/a.b/settings", types);
   await inDialog("topics/a.b", "Delete topic");
   await inDialog("topics", "Undelete topic", { Name: "back" });
   await inDialog("topics/hello", "Empty topic");
@@ -102,6 +106,7 @@ async function topicsAndGroups() {
 }
 
 async function access() {
+  await inDialog("access", "Add a user", { User: "joiner" });
   await inDialog("access", "Add a user", { User: "o'neil $x" }, { picture: "password" });
   await inDialog("access", "Delete the password of o'neil $x");
   await inDialog("access", "Add an ACL", { Principal: `User:${ODD}`, Operation: "DESCRIBE_CONFIGS", "Resource name": "*" });

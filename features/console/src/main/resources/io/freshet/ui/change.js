@@ -7,15 +7,21 @@ import { Command, html } from "./parts.js";
 
 export const change = (name, body) => ask(`changes/${name}`, undefined, "POST", body);
 
+/** A value in a properties file that is read as Latin-1. */
+const propertyValue = (text) =>
+  text.replace(/[^ -~]|\\/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
 /** The command that sets the configurations, and deletes those whose value is null. */
 export function configsCommand(entity, configs) {
   const entries = Object.entries(configs);
   const set = entries.filter(([, value]) => value !== null);
   const deleted = entries.filter(([, value]) => value === null).map(([key]) => key);
   const pairs = set.map(([key, value]) => `${key}=${/[,=]/.test(value) ? `[${value}]` : value}`);
+  const needsFile = set.some(([, value]) => /[[\]]/.test(value)); // --add-config removes square brackets
   return [
+    needsFile && `printf '%s\\n' ${set.map(([key, value]) => shell(`${key}=${propertyValue(value)}`)).join(" ")} |`,
     `bin/kafka-configs.sh --bootstrap-server ${server()} --alter ${entity}`,
-    set.length > 0 && `--add-config ${shell(pairs.join(","))}`,
+    set.length > 0 && (needsFile ? "--add-config-file /dev/stdin" : `--add-config ${shell(pairs.join(","))}`),
     deleted.length > 0 && `--delete-config ${shell(deleted.join(","))}`,
   ]
     .filter(Boolean)

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Tools
 @Timeout(600)
 class SecuredConsoleST {
+    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final List<String> USERS = List.of("admin", "alice", "bob", "carol", "eve");
     private static final List<String> TOPICS =
             List.of("team-news", "team-hr-pay", "team-hidden", "public", "office", "other", "shop-local");
@@ -77,7 +78,8 @@ class SecuredConsoleST {
                 Map.entry("listeners", "INTERNAL://127.0.0.1:0,CLIENT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
                 Map.entry("listener.security.protocol.map", "INTERNAL:PLAINTEXT,CLIENT:SASL_SSL,CONTROLLER:PLAINTEXT"),
                 Map.entry("inter.broker.listener.name", "INTERNAL"),
-                Map.entry("listener.name.client.sasl.enabled.mechanisms", "PLAIN"),
+                Map.entry("listener.name.client.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-512"),
+                Map.entry("listener.name.client.scram-sha-512.sasl.jaas.config", SCRAM + ";"),
                 Map.entry("listener.name.client.plain.sasl.jaas.config", ActualAccess.PLAIN + passwords + ";"),
                 Map.entry("ssl.keystore.type", "PKCS12"),
                 Map.entry("ssl.keystore.location", keystore.toString()),
@@ -142,6 +144,14 @@ class SecuredConsoleST {
     @LongRun
     void kafkaCommandsRunAsCopied() throws Exception {
         runCommands("kafka");
+
+        Map<String, Object> joiner = new HashMap<>(clients().security());
+        joiner.put("bootstrap.servers", clients().bootstrap());
+        joiner.put("sasl.mechanism", "SCRAM-SHA-512");
+        joiner.put("sasl.jaas.config", SCRAM + " username=joiner password=\" a [$ec\\\\ret], é😀 \";");
+        try (Admin admin = Admin.create(joiner)) {
+            assertThat(admin.describeCluster().nodes().get(60, SECONDS)).hasSize(1);
+        }
     }
 
     @Test

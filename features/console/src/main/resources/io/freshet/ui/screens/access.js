@@ -23,17 +23,25 @@ const RESOURCE_OPTIONS = {
 
 const user = (name) => `--entity-type users --entity-name ${shell(name || "NAME")}`;
 
+/** `--add-config` removes square brackets, and its file is read as Latin-1, so every character becomes a Unicode escape. */
+const passwordCommand = (values) =>
+  [
+    'printf %s "${PASSWORD:?}" | iconv -f UTF-8 -t UTF-16BE | od -An -v -tx1 | tr -d " \\n"',
+    `sed 's/..../\\\\u&/g; s/^/${values.mechanism}=password=/'`,
+    `${configsCommand(user(values.user), {})} --add-config-file /dev/stdin`,
+  ].join(" | ");
+
 const SetPassword = () => html`<${Action}
   label="Add a user or set a password"
   title="Add a user or set a password"
   verb="Save"
-  lead="An existing password for this mechanism is replaced. The user's listener must have the mechanism enabled. Do not use the command for a password with square brackets, which kafka-configs.sh removes."
+  lead="An existing password for this mechanism is replaced. The user's listener must have the mechanism enabled."
   fields=${[
     { name: "user", label: "User" },
     { name: "mechanism", label: "Mechanism", value: MECHANISMS[0], options: MECHANISMS },
     { name: "password", label: "Password", type: "password", autocomplete: "new-password" },
   ]}
-  command=${(values) => `${configsCommand(user(values.user), {})} --add-config "${values.mechanism}=[password=\${PASSWORD:?}]"`}
+  command=${passwordCommand}
   run=${async (values) => {
     await change("set-password", values);
     return `Set the password of ${values.user}.`;
@@ -99,6 +107,9 @@ function DeleteAcl({ row }) {
 const scope = (links) =>
   html`<small class="line"><${State} kind="note">Scoped<//> to the topics and groups of link <a href=${to("links")}>${links.join(", ")}</a></small>`;
 
+const exception = (links) =>
+  html`<small class="line"><${State} kind="note">Revoked<//> for the topics and groups of link <a href=${to("links")}>${links.join(", ")}</a></small>`;
+
 const ACLS = [
   { name: "Principal", cell: (row) => principalLink(row.principal) },
   {
@@ -106,7 +117,11 @@ const ACLS = [
     cell: (row) =>
       html`<${State} kind=${row.permission === "DENY" ? "bad" : "good"}>${row.permission}<//> ${row.operation}`,
   },
-  { name: "Resource", cell: (row) => html`${oneLine(row.resource)}${row.links.length > 0 && scope(row.links)}` },
+  {
+    name: "Resource",
+    cell: (row) =>
+      html`${oneLine(row.resource)}${row.links.length > 0 && scope(row.links)}${row.exceptLinks.length > 0 && exception(row.exceptLinks)}`,
+  },
   { name: "Pattern type", cell: (row) => row.pattern },
   { name: "Host", cell: (row) => oneLine(row.host) },
   { name: "Change", isChange: true, cell: (row) => html`<${DeleteAcl} key=${JSON.stringify(row)} row=${row} />` },
