@@ -5,10 +5,12 @@ import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.AsyncResponses;
 import io.freshet.broker.api.AuditLog;
 import io.freshet.broker.api.Permissions;
+import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -51,7 +53,10 @@ public final class AclApis {
 
     private void describe(KafkaRequest request) {
         AclBindingFilter filter = ((DescribeAclsRequest) request.body()).filter();
-        List<AclBinding> found = permissions.acls(metadata.image(), filter);
+        AclScopes scopes = new AclScopes(permissions.isPlugin() ? CatalogEntries.NONE : metadata.links());
+        List<AclBinding> found = permissions.acls(metadata.image(), filter).stream()
+                .filter(acl -> scopes.lists(filter.patternFilter(), acl))
+                .toList();
         request.respond(new DescribeAclsResponse(
                 new DescribeAclsResponseData().setResources(DescribeAclsResponse.aclsResources(found)),
                 request.header().apiVersion()));
@@ -62,18 +67,19 @@ public final class AclApis {
         var result = permissions instanceof PluginPermissions plugin
                 ? plugin.createAcls(request)
                 : metadata.controller().createAcls(body.data());
-        AsyncResponses.whenDone(request, result, created -> {
-            for (int i = 0; i < created.results().size(); i++) {
-                if (created.results().get(i).errorCode() == Errors.NONE.code()) {
-                    AuditLog.changed(
-                            request,
-                            "added the ACL "
-                                    + CreateAclsRequest.aclBinding(
-                                            body.aclCreations().get(i)));
-                }
-            }
-            return new CreateAclsResponse(created);
+        boolean isFromLink = AclScopes.LINK_CLIENT_ID.equals(request.header().clientId());
+        var done = result.thenCompose(created -> {
+            List<AclBinding> added = IntStream.range(0, created.results().size())
+                    .filter(i -> created.results().get(i).errorCode() == Errors.NONE.code())
+                    .mapToObj(i ->
+                            CreateAclsRequest.aclBinding(body.aclCreations().get(i)))
+                    .toList();
+            added.forEach(acl -> AuditLog.changed(request, "added the ACL " + acl));
+            return new AclTakeover(metadata, isFromLink ? List.of() : added)
+                    .run()
+                    .thenApply(_ -> created);
         });
+        AsyncResponses.whenDone(request, done, CreateAclsResponse::new);
     }
 
     private void delete(KafkaRequest request) {

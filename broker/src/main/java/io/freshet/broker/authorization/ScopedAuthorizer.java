@@ -2,7 +2,6 @@
 package io.freshet.broker.authorization;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +19,12 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's StandardAuthorizer, except that it applies the ACLs of {@link AclScopes} only to the resources of their links. Thread-safe. */
+/** Kafka's StandardAuthorizer, except that it observes the limits of {@link AclScopes}. Thread-safe. */
 final class ScopedAuthorizer extends StandardAuthorizer {
     private final Map<String, ?> configs;
     private volatile boolean isLoaded;
 
-    /** Null while no ACL is scoped. */
+    /** Null while no ACL is limited. */
     private volatile @Nullable Views views;
 
     /** @param byLinks has an authorizer with the ACLs that apply to the resources of these links, and of no other */
@@ -61,10 +60,7 @@ final class ScopedAuthorizer extends StandardAuthorizer {
     private StandardAuthorizer view(Views all, Set<String> links) {
         return all.byLinks.computeIfAbsent(links, _ -> {
             Map<Uuid, StandardAcl> applying = new HashMap<>(all.acls);
-            applying.values().removeIf(acl -> {
-                Set<String> limits = all.scopes.linksOf(acl.toBinding());
-                return !limits.isEmpty() && Collections.disjoint(limits, links);
-            });
+            applying.values().removeIf(acl -> !all.scopes.applies(acl.toBinding(), links));
             StandardAuthorizer view = new StandardAuthorizer();
             view.withPluginMetrics(new NoOpPluginMetrics());
             view.configure(configs);

@@ -88,6 +88,23 @@ class AclPermissionsTest {
     }
 
     @Test
+    void aWithheldAclAppliesOnlyOutsideItsLinkUntilAnOperatorAddsIt() {
+        cluster.addListener((delta, image) -> permissions.onChange(delta, image, links));
+        permissions.loaded();
+        acl("t", PatternType.PREFIXED, AclPermissionType.ALLOW);
+        var withheld = permissions.acls(cluster.image(), AclBindingFilter.ANY);
+        links = links.with("made/old/acls-withheld/0", AclScopes.fingerprint(withheld.getFirst()))
+                .with("topic/t1", "{\"link\":\"old\"}");
+        acl("own", PatternType.LITERAL, AclPermissionType.ALLOW);
+        assertThat(Stream.of("t1", "t2").filter(topic -> mayRead(ann, topic))).containsExactly("t2");
+
+        AclScopes.forget(links, withheld).forEach(change -> links = links.with(change.name(), change.next()));
+        acl("more", PatternType.LITERAL, AclPermissionType.ALLOW);
+
+        assertThat(Stream.of("t1", "t2").filter(topic -> mayRead(ann, topic))).containsExactly("t1", "t2");
+    }
+
+    @Test
     void aLinksDenyOfAllTopicsLeavesThePermissionOnSomeTopic() {
         cluster.addListener((delta, image) -> permissions.onChange(delta, image, links));
         permissions.loaded();

@@ -70,6 +70,7 @@ record AccessEndpoints(MetadataNode metadata, ClusterView view, Optional<Authori
      * An ACL, in Kafka's words.
      *
      * @param links the cluster links to whose topics and groups it is limited; empty if it is not scoped
+     * @param exceptLinks those to whose topics and groups it does not apply, because their sources have revoked it
      */
     record Acl(
             String principal,
@@ -78,7 +79,8 @@ record AccessEndpoints(MetadataNode metadata, ClusterView view, Optional<Authori
             String resource,
             String pattern,
             String host,
-            List<String> links) {}
+            List<String> links,
+            List<String> exceptLinks) {}
 
     /** Users that log in by SCRAM, ACLs and quotas, as far as the viewer may know; each at most {@link #MAX_ROWS}. */
     record Access(
@@ -220,7 +222,8 @@ record AccessEndpoints(MetadataNode metadata, ClusterView view, Optional<Authori
                 acl.resourceType().name() + " " + acl.resourceName(),
                 acl.patternType().name(),
                 acl.host(),
-                scopes.linksOf(binding).stream().sorted().toList());
+                scopes.linksOf(binding).stream().sorted().toList(),
+                scopes.linksWithholding(binding).stream().sorted().toList());
     }
 
     Access access(HttpPermissions permissions) {

@@ -6,7 +6,6 @@ import io.freshet.broker.authorization.AclScopes;
 import io.freshet.protocol.Caller;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -70,10 +69,7 @@ record AclDecisions(Permissions authorizer, List<AclBinding> acls, AclScopes sco
     /** The ACLs that apply to a resource. */
     Stream<AclBinding> on(ResourceType type, String name) {
         Set<String> links = scopes.linksOf(type, name);
-        return acls.stream().filter(acl -> covers(acl.pattern(), type, name)).filter(acl -> {
-            Set<String> limits = scopes.linksOf(acl);
-            return limits.isEmpty() || !Collections.disjoint(limits, links);
-        });
+        return acls.stream().filter(acl -> covers(acl.pattern(), type, name)).filter(acl -> scopes.applies(acl, links));
     }
 
     /** The grant for any host, followed by those of the hosts for which it differs. {@link #EVERYONE} means a user without ACLs. */

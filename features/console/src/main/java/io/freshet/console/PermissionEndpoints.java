@@ -82,7 +82,7 @@ record PermissionEndpoints(
         boolean isOpen = settings.filter(AuthorizerSettings::isOpenWithoutAcls).isPresent();
         List<AclBinding> relevant = superUsers().contains(principal) ? List.of() : (isOpen ? all : own).acls();
         List<ResourcePattern> scoped = relevant.stream()
-                .filter(acl -> !all.scopes().linksOf(acl).isEmpty())
+                .filter(acl -> all.scopes().isLimited(acl))
                 .map(AclBinding::pattern)
                 .distinct()
                 .toList();
@@ -120,7 +120,7 @@ record PermissionEndpoints(
                         .toList());
     }
 
-    /** No pattern describes the resources to which a scoped ACL applies, so each gets a row. */
+    /** No pattern describes the resources to which a scoped or withheld ACL applies, so each gets a row. */
     private Stream<ResourcePattern> linked(
             List<ResourcePattern> scoped, List<String> groups, AclScopes scopes, HttpPermissions viewer) {
         if (scoped.isEmpty()) {

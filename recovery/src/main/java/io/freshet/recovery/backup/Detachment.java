@@ -71,7 +71,7 @@ final class Detachment {
                     return acl.permissionType() == AclPermissionType.ALLOW
                             && (acl.patternType() == PatternType.PREFIXED
                                     || acl.resourceName().equals(ResourcePattern.WILDCARD_RESOURCE))
-                            && !scopes.linksOf(acl.toBinding()).isEmpty();
+                            && scopes.isLimited(acl.toBinding());
                 })
                 .map(Map.Entry::getKey)
                 .toList();
@@ -80,7 +80,7 @@ final class Detachment {
     static List<String> notes(MirroredState state) {
         String acls = unscopedAllows(state).isEmpty()
                 ? ""
-                : " The prefixed and wildcard ALLOW ACLs that links had copied were removed; add those that you need.";
+                : " The prefixed and wildcard ALLOW ACLs that links had copied, or that their sources had revoked, were removed; add those that you need.";
         return state.links().startingWith(LINK_PREFIX).keySet().stream()
                 .map(name -> "The cluster link " + name.substring(LINK_PREFIX.length())
                         + " was removed. Its topics are now ordinary topics, and nothing is sent to its source." + acls)

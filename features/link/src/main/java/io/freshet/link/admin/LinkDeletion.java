@@ -2,7 +2,6 @@
 package io.freshet.link.admin;
 
 import io.freshet.broker.api.AuditLog;
-import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.context.LinkContext;
@@ -10,6 +9,7 @@ import io.freshet.link.cutover.Cutover;
 import io.freshet.link.cutover.CutoverRequest;
 import io.freshet.link.cutover.CutoverResult;
 import io.freshet.link.cutover.Gate;
+import io.freshet.link.follow.CopiedAcls;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
 import io.freshet.link.state.LinkedTopic;
@@ -45,13 +45,12 @@ record LinkDeletion(
             boolean discardsAcls = !copies.isEmpty()
                     && copies.size() == entries(seen).size()
                     && seen.link(name).filter(link -> link.selection().acls()).isPresent();
-            if (discardsAcls || !seen.created(name, AclScopes.KIND).isEmpty()) {
+            if (discardsAcls || CopiedAcls.areLimited(seen, name)) {
                 require(LinkAdmin.await(
                         "Ending the scope of the ACLs",
                         cutover.endScopes(new CutoverRequest(name, List.of(), 0, accepted, false))));
                 seen = LinkAdmin.latest(context);
-                if (!seen.created(name, AclScopes.KIND).isEmpty()
-                        || !entries(seen).containsAll(copies)) {
+                if (CopiedAcls.areLimited(seen, name) || !entries(seen).containsAll(copies)) {
                     throw new FreshetException(ErrorKind.UNAVAILABLE, "The link has changed meanwhile; retry");
                 }
             }

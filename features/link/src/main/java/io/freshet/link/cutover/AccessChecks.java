@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.acl.AclBinding;
@@ -49,13 +50,16 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
         String own = USER + context.sources().settings(link).values().getOrDefault(SourceSettings.USERNAME, "");
         Set<AclBinding> atSource =
                 Fence.ofClients(source.acls(), context.sources().settings(link).likelyPrincipal());
-        new CopiedAcls(context, link).revoked(atSource, topics).forEach(atSource::remove);
+        CopiedAcls copied = new CopiedAcls(context, link);
+        copied.revoked(atSource, topics).forEach(atSource::remove);
         AclComparison comparison = new AclComparison(
                 topics,
                 link.selection().groups(),
                 groups(),
                 atSource,
-                Acls.in(context.broker().metadata().image()),
+                Acls.in(context.broker().metadata().image()).stream()
+                        .filter(copied.withheld().negate())
+                        .toList(),
                 AclComparison.copiedBy(link, context.store().current()));
         Listeners listeners = new Listeners(context.broker().config());
         boolean staysAnonymous =
@@ -94,15 +98,13 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
     /** The findings for the end of a migration. Only narrowed copies need the source. */
     static List<String> beforeRelease(LinkContext context, Link link, GroupSync groups) {
         NarrowedAcls narrowed = groups.narrowedAcls(link);
-        Map<AclBinding, List<String>> reach = narrowed.exist()
-                ? narrowed.reach()
-                : new CopiedAcls(context, link).reach(() -> GroupSync.names(groups.local()));
+        CopiedAcls copied = new CopiedAcls(context, link);
+        Map<AclBinding, List<String>> reach =
+                narrowed.exist() ? narrowed.reach() : copied.reach(() -> GroupSync.names(groups.local()));
+        Predicate<AclBinding> isWithheld = copied.withheld();
         return reach.entrySet().stream()
-                .map(wider -> "When the migration ends, a copied "
-                        + wider.getKey().entry().permissionType()
-                        + " of " + wider.getKey().entry().principal() + " also applies to "
-                        + MessageSummaries.list(wider.getValue())
-                        + ", which the link does not copy. If that is intended, add --accept access. Otherwise, "
+                .map(wider -> widening(wider.getKey(), wider.getValue(), isWithheld.test(wider.getKey()))
+                        + " If that is intended, add --accept access. Otherwise, "
                         + (narrowed.exist()
                                 ? "run freshet link remove " + link + " --acls, which keeps its literal copies."
                                 : "add the ACLs that should replace it, and run: "
@@ -110,6 +112,15 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                                                 .getFirst()))
                 .sorted()
                 .toList();
+    }
+
+    private static String widening(AclBinding acl, List<String> resources, boolean isWithheld) {
+        String names = MessageSummaries.list(resources);
+        return isWithheld
+                ? "When the migration ends, an ALLOW of %s that the source has revoked applies to %s again, because this cluster also grants it."
+                        .formatted(acl.entry().principal(), names)
+                : "When the migration ends, a copied %s of %s also applies to %s, which the link does not copy."
+                        .formatted(acl.entry().permissionType(), acl.entry().principal(), names);
     }
 
     private List<String> followerProblems() {

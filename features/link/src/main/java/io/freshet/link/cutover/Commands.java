@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.cutover;
 
-import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
+import io.freshet.link.follow.CopiedAcls;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
 import io.freshet.link.state.Links;
@@ -231,7 +231,7 @@ final class Commands {
         boolean isLast = selected.links().topicsOf(request.link()).stream()
                 .allMatch(topic -> topic.phase() == Phase.FINISHED || topics.contains(topic));
         if (topics.isEmpty()) {
-            boolean releasesAcls = isLast && (hasScopedAcls(selected) || clusters.hasNarrowedAcls(selected.link()));
+            boolean releasesAcls = isLast && (hasLimitedAcls(selected) || clusters.hasNarrowedAcls(selected.link()));
             CutoverResult ended = releasesAcls ? endScopes(request) : result(true, "", topics);
             return result(
                     ended.succeeded(),
@@ -242,8 +242,8 @@ final class Commands {
         return finishTopics(selected, request, isLast);
     }
 
-    private static boolean hasScopedAcls(Selected selected) {
-        return !selected.links().created(selected.link().name(), AclScopes.KIND).isEmpty();
+    private static boolean hasLimitedAcls(Selected selected) {
+        return CopiedAcls.areLimited(selected.links(), selected.link().name());
     }
 
     /** @param isLast whether this ends the migration */
@@ -252,7 +252,7 @@ final class Commands {
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
         List<GateResult> results = new ArrayList<>(
                 fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request));
-        if (isLast && (hasScopedAcls(selected) || selected.link().selection().acls())) {
+        if (isLast && (hasLimitedAcls(selected) || selected.link().selection().acls())) {
             results.addAll(gates.evaluate(GatedStep.RELEASE_ACLS, selected.link(), topics, request));
         }
         String failed = failed(results, selected, request);

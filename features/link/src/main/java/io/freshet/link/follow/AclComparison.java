@@ -79,7 +79,7 @@ public final class AclComparison {
 
     /** Whether the link has created an ACL. */
     public static Predicate<AclBinding> copiedBy(Link link, Links links) {
-        Set<String> created = links.created(link.name(), AclLedger.CREATED);
+        Set<String> created = links.created(link.name(), AclScopes.CREATED);
         return acl -> created.contains(AclScopes.fingerprint(acl));
     }
 

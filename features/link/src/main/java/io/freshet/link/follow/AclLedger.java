@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
@@ -16,12 +17,11 @@ import org.apache.kafka.common.acl.AclBinding;
  *
  * @param created by the link. Each is stored before its ACL is created
  * @param scoped those of them that apply only to the link's topics and groups; see {@link AclScopes}
+ * @param withheld the ALLOWs that the source has revoked, and that stay for resources outside the link
  * @param seen in both clusters. Such an ACL that only one cluster still has was removed in the other
  * @param kept the copies of release 0.5.0 that the source does not have, and that only an operator can judge
  */
-record AclLedger(Set<String> created, Set<String> scoped, Set<String> seen, Set<String> kept) {
-    static final String CREATED = "acls";
-
+record AclLedger(Set<String> created, Set<String> scoped, Set<String> withheld, Set<String> seen, Set<String> kept) {
     /** Always among {@link #seen}, which release 0.5.0 does not store. */
     static final String CURRENT = "-";
 
@@ -30,8 +30,9 @@ record AclLedger(Set<String> created, Set<String> scoped, Set<String> seen, Set<
 
     static AclLedger of(Links links, String link) {
         return new AclLedger(
-                links.created(link, CREATED),
-                links.created(link, AclScopes.KIND),
+                links.created(link, AclScopes.CREATED),
+                links.created(link, AclScopes.SCOPED),
+                links.created(link, AclScopes.WITHHELD),
                 links.created(link, SEEN),
                 links.created(link, KEPT));
     }
@@ -55,7 +56,12 @@ record AclLedger(Set<String> created, Set<String> scoped, Set<String> seen, Set<
                         entry.startsWith(CURRENT) && !entry.equals(CURRENT) ? entry.substring(CURRENT.length()) : entry)
                 .collect(Collectors.toCollection(HashSet::new));
         revoked.removeAll(fingerprints(present));
-        return new AclLedger(Set.of(), Set.of(), revoked, kept);
+        return new AclLedger(Set.of(), Set.of(), Set.of(), revoked, kept);
+    }
+
+    /** The ACLs that apply to more resources when the migration ends. */
+    Set<String> limited() {
+        return Stream.concat(scoped.stream(), withheld.stream()).collect(Collectors.toSet());
     }
 
     boolean isOfEarlierRelease() {
@@ -65,13 +71,14 @@ record AclLedger(Set<String> created, Set<String> scoped, Set<String> seen, Set<
     AclLedger withSeen(Collection<AclBinding> acls) {
         Set<String> all = new HashSet<>(seen);
         all.addAll(fingerprints(acls));
-        return new AclLedger(created, scoped, all, kept);
+        return new AclLedger(created, scoped, withheld, all, kept);
     }
 
     LinkStore.Change addTo(LinkStore.Change change, Link link) {
         return change.put(link)
-                .putCreated(link, CREATED, created)
-                .putCreated(link, AclScopes.KIND, scoped)
+                .putCreated(link, AclScopes.CREATED, created)
+                .putCreated(link, AclScopes.SCOPED, scoped)
+                .putCreated(link, AclScopes.WITHHELD, withheld)
                 .putCreated(link, SEEN, seen)
                 .putCreated(link, KEPT, kept);
     }

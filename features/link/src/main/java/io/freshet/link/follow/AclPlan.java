@@ -102,6 +102,7 @@ final class AclPlan {
         return new AclLedger(
                 AclLedger.fingerprints(copies),
                 Set.of(),
+                Set.of(),
                 AclLedger.fingerprints(revoked),
                 AclLedger.fingerprints(kept));
     }
@@ -183,12 +184,16 @@ final class AclPlan {
         both.addAll(only(wanted, present::contains));
         both.addAll(
                 only(atSource, acl -> present.contains(acl) && scope.selects(acl))); // originals beside narrowed copies
+        Set<AclBinding> withheld = stillWithheld();
+        withheld.addAll(scopes ? only(grantedHere(), scope::selects) : List.of());
+        both.removeAll(withheld); // so that an operator who adds one again has the last word
         Set<String> marked = AclLedger.fingerprints(both);
         marked.add(AclLedger.CURRENT);
         marked.addAll(narrowed);
         return new AclLedger(
                 AclLedger.fingerprints(created),
                 AclLedger.fingerprints(scoped),
+                AclLedger.fingerprints(withheld),
                 marked,
                 AclLedger.fingerprints(kept()));
     }
@@ -199,8 +204,16 @@ final class AclPlan {
     }
 
     /** The ALLOWs that the source has revoked, and that stay because an operator or a finished migration needs them for other resources. */
-    List<AclBinding> grantedHere() {
-        return only(present, acl -> isRevokedAtSource(acl) && !isObsolete(acl) && !isFinal(acl));
+    Set<AclBinding> grantedHere() {
+        Set<AclBinding> granted = stillWithheld();
+        granted.addAll(only(present, acl -> isRevokedAtSource(acl) && !isObsolete(acl) && !isFinal(acl)));
+        return granted;
+    }
+
+    private Set<AclBinding> stillWithheld() {
+        Set<AclBinding> withheld = AclLedger.among(present, before.withheld());
+        withheld.removeIf(acl -> atSource.contains(acl) || !scope.selects(acl));
+        return withheld;
     }
 
     /** See {@link AclLedger#kept}. */

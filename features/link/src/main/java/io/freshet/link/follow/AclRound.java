@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.follow;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.link.access.AclCommands;
 import io.freshet.link.access.Acls;
 import io.freshet.link.access.Fence;
@@ -79,7 +80,7 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
     private boolean run(Admin source, Links seen, List<LinkedTopic> topics, boolean keepsForms) {
         AclLedger before = AclLedger.of(seen, link.name());
         boolean hasEnded = !topics.isEmpty() && topics.stream().allMatch(topic -> topic.phase() == Phase.FINISHED);
-        if (topics.isEmpty() && before.created().isEmpty()) {
+        if (topics.isEmpty() && before.created().isEmpty() && before.withheld().isEmpty()) {
             return true;
         }
         if (hasEnded && !before.isOfEarlierRelease()) {
@@ -153,7 +154,10 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                 "--add",
                 AclPlan.only(removed, acl -> !Acls.isAllow(acl)));
         note(
-                FollowStatus.STILL_GRANTED + " To revoke it here too, for all topics and groups, run: ",
+                new CopiedAcls(context, link).areScoped()
+                        ? "A permission that the source has revoked applies only outside the link until the migration ends, because"
+                                + " this cluster or a finished link also grants it. To revoke it for all topics and groups, run: "
+                        : FollowStatus.STILL_GRANTED + " To revoke it here too, for all topics and groups, run: ",
                 "--remove",
                 plan.grantedHere());
         noteKept(plan.kept());
@@ -164,14 +168,15 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                     next.scoped().size()
                             + " copied ACLs apply only to the link's topics and groups until the last topic is finished."
                             + " Those of the cluster, of transactional IDs and of the link's user are not copied.");
-            noteUncovered();
+            noteUncovered(next);
         }
     }
 
-    /** Kafka's tools list a copy as they do any ACL, and decline to add an equal one. */
-    private void noteUncovered() {
+    /** Kafka's tools list a copy as they do any ACL. */
+    private void noteUncovered(AclLedger next) {
         List<String> uncovered = new CopiedAcls(context, link)
                 .reach(Set::of).keySet().stream()
+                        .filter(acl -> next.scoped().contains(AclScopes.fingerprint(acl)))
                         .map(acl -> acl.entry().permissionType() + " "
                                 + acl.entry().operation() + " of " + acl.entry().principal() + " on "
                                 + (acl.pattern().patternType() == PatternType.PREFIXED ? "the prefix " : "")
@@ -183,9 +188,9 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                     Subject.ACL,
                     "",
                     uncovered.size()
-                            + " copies match topics outside the link, but do not apply to them yet, even if you add them again. They include "
+                            + " copies match topics outside the link, but do not apply to them yet. They include "
                             + String.join(", ", uncovered.subList(0, Math.min(uncovered.size(), MAX_LISTED)))
-                            + ". Give those topics ACLs with their own names.");
+                            + ". To apply one now, add it yourself. With kafka-acls.sh, first remove it if it is an ALLOW.");
         }
     }
 

@@ -3,6 +3,7 @@ package io.freshet.link.follow;
 
 import com.google.re2j.Pattern;
 import io.freshet.broker.api.ClientPatterns;
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.link.context.LinkContext;
@@ -61,7 +62,7 @@ final class Clusters implements AutoCloseable {
         Object bootstrap = settings.get("bootstrap.servers");
         if (local == null || !Objects.equals(bootstrap, localBootstrap)) {
             close();
-            settings.put("client.id", TopicScope.CLIENT_ID);
+            settings.put("client.id", AclScopes.LINK_CLIENT_ID);
             settings.put("request.timeout.ms", Calls.TIMEOUT_MS);
             settings.put("default.api.timeout.ms", Calls.TIMEOUT_MS);
             local = Admin.create(settings);

@@ -12,7 +12,6 @@ import io.freshet.link.state.Links;
 import io.freshet.metadata.FreshetVersion;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +39,18 @@ public record CopiedAcls(LinkContext context, Link link) {
                 && !context.broker().endpoints().permissions().isPlugin();
     }
 
+    /** Whether the link has scoped or withheld an ACL. */
+    public static boolean areLimited(Links links, String link) {
+        return !AclLedger.of(links, link).limited().isEmpty();
+    }
+
+    /** Whether the link has withheld the ACL from its resources, because the source has revoked it. */
+    public Predicate<AclBinding> withheld() {
+        Set<String> withheld =
+                AclLedger.of(context.store().current(), link.name()).withheld();
+        return acl -> withheld.contains(AclScopes.fingerprint(acl));
+    }
+
     /** All ACLs of this cluster. From a lagging broker's, the link would conclude that what it has just created was revoked. */
     Set<AclBinding> present() {
         Calls.await(context.broker().metadata().controller().barrier());
@@ -48,7 +59,7 @@ public record CopiedAcls(LinkContext context, Link link) {
 
     Set<String> scopedByOtherLinks(Links links) {
         return others(links)
-                .flatMap(other -> links.created(other.name(), AclScopes.KIND).stream())
+                .flatMap(other -> links.created(other.name(), AclScopes.SCOPED).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -65,7 +76,7 @@ public record CopiedAcls(LinkContext context, Link link) {
         LinkStore.Change change = next.addTo(context.store().change(seen), seen.require(link.name()));
         // A finished migration needs the released ACLs, so other links must treat them as the operator's.
         others(seen).forEach(other -> {
-            for (String kind : List.of(AclScopes.KIND, AclLedger.CREATED)) {
+            for (String kind : List.of(AclScopes.SCOPED, AclScopes.CREATED)) {
                 Set<String> remaining = new HashSet<>(seen.created(other.name(), kind));
                 remaining.removeAll(released);
                 change.putCreated(other, kind, remaining);
@@ -115,21 +126,22 @@ public record CopiedAcls(LinkContext context, Link link) {
         });
     }
 
-    /** By each scoped ACL, the resources outside the link that {@link #release} would apply it to. */
+    /** By each scoped or withheld ACL, the further resources that {@link #release} would apply it to. */
     public Map<AclBinding, List<String>> reach(Supplier<Set<String>> groups) {
-        Set<AclBinding> scoped = AclLedger.among(
-                present(), AclLedger.of(context.store().current(), link.name()).scoped());
-        if (scoped.isEmpty()) {
+        Set<AclBinding> limited = AclLedger.among(
+                present(), AclLedger.of(context.store().current(), link.name()).limited());
+        if (limited.isEmpty()) {
             return Map.of();
         }
         AclScopes scopes = new AclScopes(context.broker().metadata().links());
-        Acls acls = new Acls(scoped);
-        Map<AclBinding, Set<String>> links = scoped.stream().collect(Collectors.toMap(acl -> acl, scopes::linksOf));
+        Acls acls = new Acls(limited);
+        Map<Set<String>, Map<AclBinding, Boolean>> applies = new HashMap<>();
         Map<AclBinding, List<String>> reach = new HashMap<>();
         resources(groups.get()).forEach(resource -> {
             Set<String> covering = scopes.linksOf(resource.resourceType(), resource.name());
+            Map<AclBinding, Boolean> known = applies.computeIfAbsent(covering, _ -> new HashMap<>());
             acls.on(resource)
-                    .filter(acl -> Collections.disjoint(links.getOrDefault(acl, Set.of()), covering))
+                    .filter(acl -> !known.computeIfAbsent(acl, _ -> scopes.applies(acl, covering)))
                     .forEach(acl ->
                             reach.computeIfAbsent(acl, _ -> new ArrayList<>()).add(resource.name()));
         });
@@ -166,8 +178,8 @@ public record CopiedAcls(LinkContext context, Link link) {
             });
             new AclChange(List.of(), List.copyOf(AclLedger.among(present(), copies)))
                     .apply(_ -> {}, some -> delete(local, some));
-            return now.scoped().isEmpty()
-                    || store(seen, new AclLedger(now.created(), Set.of(), now.seen(), now.kept()));
+            return now.limited().isEmpty()
+                    || store(seen, new AclLedger(now.created(), Set.of(), Set.of(), now.seen(), now.kept()));
         });
     }
 }

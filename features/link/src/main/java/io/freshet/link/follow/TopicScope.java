@@ -8,9 +8,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 
 /** Which topics and topic configurations a link follows. */
 public final class TopicScope {
-    /** Of the requests with which a link changes this cluster. Brokers of other releases rely on it. */
-    public static final String CLIENT_ID = "freshet-link";
-
     private TopicScope() {}
 
     /** The names that the link copies if the source has them. */

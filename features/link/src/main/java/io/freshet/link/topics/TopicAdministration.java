@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.link.topics;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.link.context.LinkContext;
 import io.freshet.link.context.LinkPart;
 import io.freshet.link.follow.PurgeFailures;
-import io.freshet.link.follow.TopicScope;
 import io.freshet.metadata.ClusterController;
 import io.freshet.protocol.KafkaRequest;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ public final class TopicAdministration implements LinkPart {
     }
 
     private static boolean isFromLink(FeatureContext broker, KafkaRequest request) {
-        return TopicScope.CLIENT_ID.equals(request.header().clientId())
+        return AclScopes.LINK_CLIENT_ID.equals(request.header().clientId())
                 && broker.endpoints()
                         .permissions()
                         .shows(request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);

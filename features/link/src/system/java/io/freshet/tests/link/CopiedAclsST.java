@@ -14,10 +14,12 @@ import io.freshet.tests.Clients;
 import io.freshet.tests.LongRun;
 import io.freshet.tests.ReleasedBuild;
 import io.freshet.tests.Slow;
+import io.freshet.tests.kit.Command;
 import io.freshet.tests.kit.FreshetProcess;
 import io.freshet.tests.kit.KafkaProcess;
 import io.freshet.tests.kit.cluster.Cluster;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,12 +28,14 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.AfterAll;
@@ -166,9 +170,44 @@ class CopiedAclsST {
             first.change("delete", new LinkRequests.Delete(first.name(), false, Set.of()));
 
             source.admin().deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
-            second.assertRejected("check", "The source has revoked", "--remove --allow-principal User:eve");
+            eventually(() -> assertThat(second.status().notes().toString()).contains("applies only outside the link"));
+            second.succeed("switch", Gate.ACCESS);
+            second.assertRejected(
+                    "finish",
+                    "that the source has revoked applies to hr-second",
+                    "--remove --allow-principal User:eve");
             awaitAcls(cluster.admin(), allow, deny);
         }
+    }
+
+    @Test
+    void kafkasToolTakesOverACopiedDeny() throws Exception {
+        String topic = source.createTopic("tax", 1, Map.of());
+        AclBinding allow = read("eve", "tax", PREFIXED);
+        AclBinding deny = new AclBinding(
+                allow.pattern(), new AccessControlEntry("User:eve", "*", AclOperation.WRITE, AclPermissionType.DENY));
+        source.admin().createAcls(List.of(allow, deny)).all().get();
+        try (LinkedCluster cluster = new LinkedCluster(directory, 1, settings(StandardAuthorizer.class))) {
+            LinkCommandLine link = link(cluster.bootstrap(), topic);
+            awaitAcls(cluster.admin(), allow, deny);
+            assertThat(matching(cluster.admin(), topic)).containsExactlyInAnyOrder(allow, deny);
+            assertThat(matching(cluster.admin(), "tax-own")).containsExactly(allow);
+
+            String arguments = "--bootstrap-server " + cluster.bootstrap()
+                    + " --add --deny-principal User:eve --operation Write --topic tax --resource-pattern-type prefixed";
+            Command.run(90, Map.of(), "kafka-acls.sh", arguments.split(" ")).requireSuccess();
+
+            assertThat(matching(cluster.admin(), "tax-own")).contains(deny);
+            link.succeed("delete", "--delete-topics");
+            awaitAcls(cluster.admin(), deny);
+        }
+    }
+
+    private static Collection<AclBinding> matching(Admin admin, String topic) throws Exception {
+        var pattern = new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH);
+        return admin.describeAcls(new AclBindingFilter(pattern, AccessControlEntryFilter.ANY))
+                .values()
+                .get();
     }
 
     private static Map<String, String> settings(Class<?> authorizer) {

@@ -4,8 +4,8 @@ package io.freshet.tests.link;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.authorization.AclScopes;
 import io.freshet.command.local.LocalZones;
-import io.freshet.link.follow.TopicScope;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkStore;
 import io.freshet.link.state.LinkedTopic;
@@ -84,7 +84,8 @@ public final class LinkedCluster implements AutoCloseable {
                 LinkedTopic.copying(topic, LINK, described.topicId().toString(), System.currentTimeMillis());
         LinkStore store = store();
         assertThat(store.change(store.current()).put(entry).commit().get()).isTrue();
-        try (Admin asLink = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", TopicScope.CLIENT_ID))) {
+        try (Admin asLink =
+                Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", AclScopes.LINK_CLIENT_ID))) {
             asLink.createTopics(
                             List.of(new NewTopic(topic, described.partitions().size(), (short) 1).configs(configs)))
                     .all()

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rounds of a link with the topics orders-a and orders-b. */
 class AclPlanTest {
-    private static final AclLedger NONE = new AclLedger(Set.of(), Set.of(), Set.of(), Set.of());
+    private static final AclLedger NONE = new AclLedger(Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
     private final Map<String, Phase> topics =
             new TreeMap<>(Map.of("orders-a", Phase.COPYING, "orders-b", Phase.COPYING));
@@ -108,7 +108,11 @@ class AclPlanTest {
     void anAclWhoseCreationFailedIsNotTakenForARevokedOne() {
         source.addAll(acls("ALLOW bob READ TOPIC *"));
         ledger = new AclLedger(
-                AclLedger.fingerprints(source), AclLedger.fingerprints(source), Set.of(AclLedger.CURRENT), Set.of());
+                AclLedger.fingerprints(source),
+                AclLedger.fingerprints(source),
+                Set.of(),
+                Set.of(AclLedger.CURRENT),
+                Set.of());
 
         settle();
 
@@ -124,8 +128,39 @@ class AclPlanTest {
 
         source.clear();
 
-        assertThat(settle().grantedHere()).isEqualTo(acls("ALLOW bob READ TOPIC *"));
+        assertThat(settle().grantedHere()).containsExactlyElementsOf(acls("ALLOW bob READ TOPIC *"));
         assertHere("ALLOW bob READ TOPIC *", "DENY eve READ TOPIC orders-a");
+    }
+
+    @Test
+    void aRevokedAllowThatOtherTopicsNeedIsWithheldUntilTheSourceGrantsItAgain() {
+        here.addAll(acls("ALLOW bob READ TOPIC orders-a+"));
+        source.addAll(here);
+        settle();
+
+        source.clear();
+        settle();
+        topics.put("orders-a", Phase.FINISHED);
+        settle();
+        assertThat(ledger.withheld()).isEqualTo(AclLedger.fingerprints(here)).hasSize(1);
+
+        source.addAll(here);
+        settle();
+        assertThat(ledger.limited()).isEmpty();
+    }
+
+    @Test
+    void anAllowThatAnOperatorHasTakenOverIsNotWithheldAgain() {
+        here.addAll(acls("ALLOW bob READ TOPIC *"));
+        source.addAll(here);
+        settle();
+        source.clear();
+        round();
+
+        ledger = new AclLedger(ledger.created(), ledger.scoped(), Set.of(), ledger.seen(), ledger.kept());
+
+        assertThat(settle().grantedHere()).isEmpty();
+        assertThat(ledger.withheld()).isEmpty();
     }
 
     @Test
@@ -210,7 +245,7 @@ class AclPlanTest {
                 "ALLOW bob READ TOPIC orders-b",
                 "ALLOW eve READ TOPIC orders-b",
                 "ALLOW shop WRITE TOPIC orders-a"));
-        ledger = new AclLedger(AclLedger.fingerprints(here), Set.of(), Set.of(), Set.of());
+        ledger = new AclLedger(AclLedger.fingerprints(here), Set.of(), Set.of(), Set.of(), Set.of());
         source.addAll(acls("DENY shop WRITE TOPIC orders-b"));
     }
 

@@ -37,6 +37,9 @@ final class AclModel {
     /** The copies that apply only to the link's topics and groups. */
     private final Set<AclBinding> scoped = new HashSet<>();
 
+    /** The ALLOWs that the source has revoked, and that apply only outside the link. */
+    private final Set<AclBinding> withheld = new HashSet<>();
+
     /** Those that the link has found in both clusters. */
     private final Set<AclBinding> seen = new HashSet<>();
 
@@ -68,18 +71,37 @@ final class AclModel {
         link = now;
         if (link.unfinished().isEmpty()) {
             scoped.clear();
+            withheld.clear();
             copies.clear();
             seen.removeAll(here);
             return false;
         }
         Set<AclBinding> hereBefore = Set.copyOf(here);
-        List<Set<AclBinding>> before = List.of(Set.copyOf(seen), Set.copyOf(copies), Set.copyOf(scoped));
+        List<Set<AclBinding>> before =
+                List.of(Set.copyOf(seen), Set.copyOf(copies), Set.copyOf(scoped), Set.copyOf(withheld));
         atSource.stream().filter(this::isSelected).forEach(this::copy);
         here.removeIf(this::isRevokedAtSource);
         scoped.retainAll(here);
         copies.removeIf(acl -> !here.contains(acl) && !atSource.contains(acl));
         seen.removeIf(acl -> !atSource.contains(acl) && (!here.contains(acl) || copies.contains(acl) || !isAllow(acl)));
-        return here.equals(hereBefore) && !before.equals(List.of(seen, copies, scoped));
+        seen.stream()
+                .filter(acl -> !isFinal(acl) && isSelected(acl) && !atSource.contains(acl))
+                .forEach(withheld::add);
+        withheld.removeIf(acl -> !here.contains(acl) || atSource.contains(acl) || !isSelected(acl));
+        seen.removeAll(withheld);
+        return here.equals(hereBefore) && !before.equals(List.of(seen, copies, scoped, withheld));
+    }
+
+    /** The source's ACLs that an operator has also created in Freshet. */
+    List<AclBinding> ownInBoth() {
+        return atSource.stream()
+                .filter(acl -> here.contains(acl) && !copies.contains(acl))
+                .toList();
+    }
+
+    /** An ACL that an operator adds in Freshet applies to all resources, also if it was a copy. */
+    void takeOver(AclBinding acl) {
+        List.of(copies, scoped, withheld).forEach(acls -> acls.remove(acl));
     }
 
     private void copy(AclBinding acl) {
@@ -136,12 +158,15 @@ final class AclModel {
         if (link.in(Phase.FINISHED::equals).isEmpty()) {
             here.removeAll(scoped);
         }
-        List.of(copies, scoped, seen).forEach(Set::clear);
+        List.of(copies, scoped, withheld, seen).forEach(Set::clear);
     }
 
-    /** Whether the end of the migration extends a copy to this topic. */
+    /** Whether the end of the migration extends a copy to this topic, or a withheld ACL to a finished one. */
     boolean reaches(String topic) {
-        return scoped.stream().anyMatch(acl -> applies(acl, ResourceType.TOPIC, topic));
+        return scoped.stream().anyMatch(acl -> applies(acl, ResourceType.TOPIC, topic))
+                || link.in(Phase.FINISHED::equals).stream()
+                        .anyMatch(finished ->
+                                withheld.stream().anyMatch(acl -> applies(acl, ResourceType.TOPIC, finished)));
     }
 
     boolean mayAtSource(String user, AclOperation operation, ResourceType type, String name) {
@@ -150,7 +175,7 @@ final class AclModel {
 
     boolean mayHere(String user, AclOperation operation, ResourceType type, String name) {
         return may(
-                here.stream().filter(acl -> !scoped.contains(acl) || link.has(type, name)),
+                here.stream().filter(acl -> !(link.has(type, name) ? withheld : scoped).contains(acl)),
                 user,
                 operation,
                 type,

@@ -67,22 +67,28 @@ final class GuestSteps {
         return side.equals(scenario.source) ? model.atSource : model.here;
     }
 
-    /** Sometimes it is one that only the other cluster has. */
+    /** Sometimes it is one that the other cluster has. In Freshet, it may then exist already, as a copy. */
     void add(Side side) throws Exception {
         List<AclBinding> others =
                 new ArrayList<>(acls(side.equals(scenario.source) ? scenario.freshet : scenario.source));
-        others.removeAll(acls(side));
-        AclBinding acl = !others.isEmpty() && scenario.random.nextInt(4) == 0 ? scenario.pick(others) : any();
-        if (!model.fences.contains(acl) && acls(side).add(acl)) {
+        boolean isHere = side.equals(scenario.freshet);
+        others.removeAll(isHere ? Set.of() : acls(side));
+        AclBinding acl =
+                !others.isEmpty() && scenario.random.nextInt(isHere ? 2 : 4) == 0 ? scenario.pick(others) : any();
+        if (!model.fences.contains(acl)) {
+            acls(side).add(acl);
+            if (isHere) {
+                model.takeOver(acl);
+            }
             scenario.note("  " + acl);
             side.admin().createAcls(List.of(acl)).all().get();
         }
     }
 
     void remove(Side side) throws Exception {
-        AclBinding acl = scenario.pick(acls(side).stream()
-                .sorted(Comparator.comparing(AclBinding::toString))
-                .toList());
+        List<AclBinding> contested = side.equals(scenario.source) ? model.ownInBoth() : List.of();
+        AclBinding acl = scenario.pick((contested.isEmpty() || scenario.random.nextBoolean() ? acls(side) : contested)
+                .stream().sorted(Comparator.comparing(AclBinding::toString)).toList());
         scenario.note("  " + acl);
         acls(side).remove(acl);
         side.admin().deleteAcls(List.of(acl.toFilter())).all().get();
@@ -139,12 +145,12 @@ final class GuestSteps {
                 new AccessControlEntry(CANARY, "*", AclOperation.READ, AclPermissionType.DENY));
         scenario.source.admin().createAcls(List.of(canary)).all().get();
         Side.await("the link's next round")
-                .until(() -> !scenario.freshet
+                .until(() -> scenario.freshet
                         .admin()
-                        .describeAcls(canary.toFilter())
+                        .describeAcls(AclBindingFilter.ANY)
                         .values()
                         .get()
-                        .isEmpty());
+                        .contains(canary));
     }
 
     private List<String> topics(Side side) {

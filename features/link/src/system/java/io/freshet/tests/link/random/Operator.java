@@ -21,11 +21,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.acl.AclPermissionType;
 
 /** Sends the commands of {@code freshet link} for one link, and knows the phases that {@code status} last showed. */
 final class Operator {
-    private static final String REVOKED = "The source has revoked";
     private static final String WIDER_ACLS = "When the migration ends";
 
     /** The only findings that are accepted. The groups may move in any order, and the job has processed what it purges. The model allows for wider ACLs. */
@@ -137,13 +135,11 @@ final class Operator {
     }
 
     private boolean isHarmless(String finding) {
-        return HARMLESS.matcher(finding).find()
-                || (finding.startsWith("A DENY here rejects") && isOnlyHere(AclPermissionType.DENY))
-                || (finding.startsWith(REVOKED) && isOnlyHere(AclPermissionType.ALLOW));
+        return HARMLESS.matcher(finding).find() || (finding.startsWith("A DENY here rejects") && hasOwnDeny());
     }
 
-    private boolean isOnlyHere(AclPermissionType type) {
-        return acls.here.stream().anyMatch(acl -> acl.entry().permissionType() == type && !acls.atSource.contains(acl));
+    private boolean hasOwnDeny() {
+        return acls.here.stream().anyMatch(acl -> !AclModel.isAllow(acl) && !acls.atSource.contains(acl));
     }
 
     private CutoverResult move(String command, List<String> topics, Set<Gate> accepted) throws Rejection {
@@ -162,7 +158,7 @@ final class Operator {
             deleted = delete(deletesTopics, Set.of());
         } catch (Rejection e) {
             hasAcceptedWiderAcls = e.toString().contains(WIDER_ACLS);
-            if (!hasAcceptedWiderAcls && !(e.toString().contains(REVOKED) && isOnlyHere(AclPermissionType.ALLOW))) {
+            if (!hasAcceptedWiderAcls) {
                 throw e;
             }
             deleted = delete(deletesTopics, Set.of(Gate.ACCESS));
