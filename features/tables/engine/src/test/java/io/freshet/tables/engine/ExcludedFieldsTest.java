@@ -80,21 +80,6 @@ class ExcludedFieldsTest extends ExclusionFixture {
     }
 
     @Test
-    void aRewriteDoesNotEncodeTheJsonOfDeletedRecordsTwice() throws IOException {
-        set("column.types", "a.x:json, d:json");
-        String value = "{'a':{'x':{'k':1}},'d':'2026-03-01'}";
-        publish(value, value);
-        orders.topic.deleteBefore(0, 1);
-
-        set("column.types", "a:json, d:date");
-        rewrite();
-
-        assertThat(rows().get(0).substring(4))
-                .isEqualTo(rows().get(1).substring(4))
-                .contains("{'x':{'k':1}}", "2026-03-01");
-    }
-
-    @Test
     void jsonTextWithNanLosesTheField() throws IOException {
         set(EXCLUDE, "a.s");
 

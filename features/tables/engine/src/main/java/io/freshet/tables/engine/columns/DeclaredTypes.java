@@ -201,7 +201,7 @@ public final class DeclaredTypes {
     }
 
     /** The IDs of the table's columns, list elements and map values that hold JSON text under these declarations. */
-    public Set<Integer> jsonColumns(Table table) {
+    Set<Integer> jsonColumns(Table table) {
         Set<Integer> ids = new HashSet<>();
         FieldPaths.of(table.schema(), ColumnAliases.of(table)).forEach((id, path) -> {
             DeclaredType declared = at(path).type;

@@ -7,10 +7,10 @@ import io.freshet.tables.engine.Tables;
 import io.freshet.tables.engine.catalog.TopicBinding;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.Columns;
-import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.DroppedColumns;
 import io.freshet.tables.engine.columns.Exclusions;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.JsonColumns;
 import io.freshet.tables.engine.commit.Claim;
 import io.freshet.tables.engine.commit.CommitStream;
 import io.freshet.tables.engine.commit.Correction;
@@ -133,13 +133,9 @@ final class RewriteDraft {
         if (real.snapshot(Objects.requireNonNull(planned.snapshotId())) == null) {
             return false;
         }
-        retyping = new Retyping(
-                draft,
-                survey,
-                changes,
-                DeclaredTypes.of(real).jsonColumns(real),
-                ConfiguredArrangement.of(settings.rows()));
+        retyping = new Retyping(draft, survey, changes, ConfiguredArrangement.of(settings.rows()));
         UpdateProperties properties = draft.table().updateProperties();
+        properties.remove(JsonColumns.MIXED_PROPERTY);
         settings.envelopeProperty().forEach(properties::set);
         DroppedColumns.ofNewRows(real).forEach(properties::set);
         // The draft counts from zero, and the topic may have deleted the event but not all changes that precede it.

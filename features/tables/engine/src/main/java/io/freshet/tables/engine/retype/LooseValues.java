@@ -4,6 +4,7 @@ package io.freshet.tables.engine.retype;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.ColumnNames;
 import io.freshet.tables.engine.columns.ExactEntry;
+import io.freshet.tables.engine.columns.JsonColumns;
 import io.freshet.tables.engine.columns.VariantValues;
 import io.freshet.tables.engine.formats.JsonDecoder;
 import io.freshet.tables.engine.rows.ColumnFormat;
@@ -39,7 +40,7 @@ final class LooseValues {
     private final ColumnAliases names;
     private final Map<Integer, ColumnChange> replaced;
     private final Set<Integer> parents = new HashSet<>();
-    private final Set<Integer> jsonColumns;
+    private final JsonColumns jsonColumns;
     private final boolean onlyNumbers;
 
     /** A sparse key and value, and the entries of {@code _exact} that they do not replace. */
@@ -54,10 +55,9 @@ final class LooseValues {
 
     /**
      * @param replaced by the IDs of the columns
-     * @param jsonColumns the IDs of those whose stored strings are JSON text
      * @param onlyNumbers whether only the numbers of replaced columns leave {@code _exact}
      */
-    LooseValues(Table table, Map<Integer, ColumnChange> replaced, Set<Integer> jsonColumns, boolean onlyNumbers) {
+    LooseValues(Table table, Map<Integer, ColumnChange> replaced, JsonColumns jsonColumns, boolean onlyNumbers) {
         this.jsonColumns = jsonColumns;
         this.replaced = replaced;
         this.onlyNumbers = onlyNumbers;
@@ -116,7 +116,7 @@ final class LooseValues {
     }
 
     private @Nullable Object whole(NestedField column, @Nullable Object stored) {
-        if (stored instanceof String text && jsonColumns.contains(column.fieldId())) {
+        if (stored instanceof String text && jsonColumns.mayHaveJson(column.fieldId())) {
             Object parsed = json.parse(text);
             return parsed == null && !text.equals("null") ? text : parsed;
         }

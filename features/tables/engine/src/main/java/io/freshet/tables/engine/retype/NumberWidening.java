@@ -115,7 +115,7 @@ public final class NumberWidening {
         DraftTable draft = DraftTable.emptyCopy(real.table(), id);
         StreamHead from = position.head().orElseThrow();
         Map<Integer, PartitionProgress> partitions = new HashMap<>(from.partitions());
-        Retyping retyping = new Retyping(draft, null, List.copyOf(changes.values()), Set.of(), arrangement);
+        Retyping retyping = new Retyping(draft, null, List.copyOf(changes.values()), arrangement);
         retyping.keep(ColumnAliases.of(table).mismatches().withoutNumbers(changes.keySet()));
         List<DataFile> files;
         try {

@@ -4,6 +4,7 @@ package io.freshet.tables.engine.retype;
 import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.JsonColumns;
 import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.columns.Mismatches;
 import io.freshet.tables.engine.columns.NameTransfer;
@@ -63,6 +64,9 @@ public final class Retyping {
     /** Null if the table rejects mismatches. */
     private final @Nullable LooseValues loose;
 
+    /** Null if only numbers are widened. */
+    private final @Nullable Requoting requoting;
+
     private @Nullable RowLayout layout;
 
     /** The IDs of the columns that replace one. */
@@ -72,19 +76,15 @@ public final class Retyping {
      * Changes the definition of {@code draft}, which has no rows yet.
      *
      * @param survey of the topic; null if only integer columns of JSON are widened, which leaves all other values as they are
-     * @param jsonColumns the IDs of the real table's columns that hold JSON text
      */
     public Retyping(
-            DraftTable draft,
-            @Nullable ColumnSurvey survey,
-            List<ColumnChange> wrong,
-            Set<Integer> jsonColumns,
-            Arrangement arrangement) {
+            DraftTable draft, @Nullable ColumnSurvey survey, List<ColumnChange> wrong, Arrangement arrangement) {
         this.draft = draft;
         this.survey = survey;
         this.arrangement = arrangement;
         Table table = draft.table();
         Schema before = table.schema();
+        JsonColumns jsonColumns = JsonColumns.of(table);
         lastId = new AtomicInteger(draft.current().lastColumnId());
         boolean keeps = (survey == null || !ColumnSurvey.hasOldMapping(table))
                 && arrangement.mismatchPolicy(table) == MismatchPolicy.keep;
@@ -115,6 +115,7 @@ public final class Retyping {
         Transaction transaction = table.newTransaction();
         arrangement.applyTo(transaction);
         transaction.commitTransaction();
+        requoting = survey == null ? null : new Requoting(jsonColumns, JsonColumns.of(table));
     }
 
     /** Records the mismatches that remain in the rows. Otherwise the draft lists only those that converting its rows finds. */
@@ -267,30 +268,33 @@ public final class Retyping {
             } else if (target == null) {
                 target = type.field(field.name()); // the fields within NAME_old have new IDs
             }
-            to.setField(target.name(), converted == null ? copy(value, target.type()) : converted);
+            to.setField(target.name(), converted == null ? copy(value, target) : converted);
         }
         return to;
     }
 
     /** The draft may have widened a column. */
-    private @Nullable Object copy(@Nullable Object value, Type type) {
+    private @Nullable Object copy(@Nullable Object value, NestedField column) {
         if (value == null) {
             return null;
         }
+        Type type = column.type();
         return switch (type.typeId()) {
             case STRUCT -> convertStruct((Record) value, type.asStructType());
             case LIST ->
                 ((List<?>) value)
                         .stream()
-                                .map(element -> copy(element, type.asListType().elementType()))
+                                .map(element ->
+                                        copy(element, type.asListType().fields().getFirst()))
                                 .toList();
             case MAP -> {
                 Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-                Types.MapType entries = type.asMapType();
+                List<NestedField> entry = type.asMapType().fields();
                 ((Map<?, ?>) value)
-                        .forEach((key, one) -> map.put(copy(key, entries.keyType()), copy(one, entries.valueType())));
+                        .forEach((key, one) -> map.put(copy(key, entry.getFirst()), copy(one, entry.getLast())));
                 yield map;
             }
+            case STRING -> requoting == null ? value : requoting.convert(value.toString(), column.fieldId());
             case LONG -> ((Number) value).longValue();
             case DOUBLE -> ((Number) value).doubleValue();
             default -> value;

@@ -7,6 +7,7 @@ import io.freshet.tables.engine.columns.Arrangement;
 import io.freshet.tables.engine.columns.ColumnAliases;
 import io.freshet.tables.engine.columns.DeclaredTypes;
 import io.freshet.tables.engine.columns.Exclusions;
+import io.freshet.tables.engine.columns.JsonColumns;
 import io.freshet.tables.engine.columns.MismatchPolicy;
 import io.freshet.tables.engine.settings.PartitionField;
 import io.freshet.tables.engine.settings.PartitionField.Transform;
@@ -25,6 +26,7 @@ import org.apache.iceberg.SortOrderBuilder;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdatePartitionSpec;
+import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Term;
@@ -52,11 +54,14 @@ public record ConfiguredArrangement(
     /** Stores them without waiting for records, because the next value of the setting may no longer have them. */
     public static void storeDeclarations(Table table, RowSettings settings) {
         settings.columnTypes()
-                .map(types -> types.mergedInto(table).text())
-                .filter(text -> !text.equals(table.properties().get(DeclaredTypes.PROPERTY)))
-                .ifPresent(text -> table.updateProperties()
-                        .set(DeclaredTypes.PROPERTY, text)
-                        .commit());
+                .map(types -> types.mergedInto(table))
+                .filter(types -> !types.text().equals(table.properties().get(DeclaredTypes.PROPERTY)))
+                .ifPresent(types -> store(types, table, table.updateProperties()));
+    }
+
+    private static void store(DeclaredTypes types, Table table, UpdateProperties update) {
+        JsonColumns.redeclare(table, types).forEach(update::set);
+        update.commit();
     }
 
     @Override
@@ -122,11 +127,7 @@ public record ConfiguredArrangement(
     public void applyTo(Transaction transaction) {
         Table table = transaction.table();
         if (!hasTypes(table)) {
-            DeclaredTypes declared = types.orElseThrow().mergedInto(table);
-            transaction
-                    .updateProperties()
-                    .set(DeclaredTypes.PROPERTY, declared.text())
-                    .commit();
+            store(types.orElseThrow().mergedInto(table), table, transaction.updateProperties());
         }
         if (!hasPolicy(table)) {
             transaction
