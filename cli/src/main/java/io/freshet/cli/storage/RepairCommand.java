@@ -62,8 +62,9 @@ final class RepairCommand implements Callable<Integer> {
     public Integer call() {
         try {
             Repair.Report report = repair();
+            describe(report); // before the next request, which may fail
             long waiting = nodeOption.client().overview().waitingObjects();
-            describe(report, waiting);
+            conclude(report, waiting);
             print.json(waiting == 0 ? report : report.unrepaired());
             return report.repaired() && waiting == 0 ? 0 : 1;
         } catch (FreshetException e) {
@@ -111,8 +112,7 @@ final class RepairCommand implements Callable<Integer> {
         }
     }
 
-    /** @param waiting the staged objects, which a repair cannot check */
-    private void describe(Repair.Report report, long waiting) {
+    private void describe(Repair.Report report) {
         report.objects()
                 .forEach(object -> print.text(
                         "%s: %s%s",
@@ -132,6 +132,10 @@ final class RepairCommand implements Callable<Integer> {
         if (!report.auditFailure().isEmpty()) {
             print.text("The copies of the metadata were not repaired: %s", report.auditFailure());
         }
+    }
+
+    /** @param waiting the staged objects, which a repair cannot check */
+    private void conclude(Repair.Report report, long waiting) {
         // Without it, the next run could miss the damage that this one has found.
         String again = deep ? "--deep " : "";
         boolean isOnlyObjects = report.wals().isEmpty() && report.auditFailure().isEmpty();
