@@ -93,7 +93,7 @@ async function topicsAndGroups() {
   await offered("topics/hello/records", "console-consumer", { until: /first/ });
   await inDialog(`groups/${GROUP}`, "Reset offsets of");
   await inDialog(`groups/${GROUP}`, "Delete group");
-  await inDialog("topics", "Create a topic", { Name: "a.b", Settings: "cleanup.policy=compact,delete" });
+  await inDialog("topics", "Create a topic", { Name: "a.b", Settings: 'cleanup.policy=compact,delete\ntable.column.types="b=c":json' });
   await inDialog("topics/a.b", "Add partitions to");
   await inDialog("topics/a.b/settings", "Edit cleanup.policy", { Value: "delete,compact" }, { filter: "cleanup.policy" });
   const types = '"é[0]":json';
@@ -107,6 +107,9 @@ async function topicsAndGroups() {
 
 async function access() {
   await inDialog("access", "Add a user", { User: "joiner" });
+  for (const [prefix, rejection] of [["unset PASSWORD", /not set/], ["PASSWORD=$'Gr\\xfcn'", /iconv/]]) {
+    await inDialog("access", "Add a user", { User: "joiner" }, { edit: (text) => `${prefix}; ${text}`, rejection });
+  }
   await inDialog("access", "Add a user", { User: "o'neil $x" }, { picture: "password" });
   await inDialog("access", "Delete the password of o'neil $x");
   await inDialog("access", "Add an ACL", { Principal: `User:${ODD}`, Operation: "DESCRIBE_CONFIGS", "Resource name": "*" });

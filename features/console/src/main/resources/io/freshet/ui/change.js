@@ -16,8 +16,8 @@ export function configsCommand(entity, configs) {
   const entries = Object.entries(configs);
   const set = entries.filter(([, value]) => value !== null);
   const deleted = entries.filter(([, value]) => value === null).map(([key]) => key);
-  const pairs = set.map(([key, value]) => `${key}=${/[,=]/.test(value) ? `[${value}]` : value}`);
-  const needsFile = set.some(([, value]) => /[[\]]/.test(value)); // --add-config removes square brackets
+  const pairs = set.map(([key, value]) => `${key}=${value.includes(",") ? `[${value}]` : value}`);
+  const needsFile = set.some(([, value]) => /[[\]=]/.test(value)); // --add-config removes or misreads these
   return [
     needsFile && `printf '%s\\n' ${set.map(([key, value]) => shell(`${key}=${propertyValue(value)}`)).join(" ")} |`,
     `bin/kafka-configs.sh --bootstrap-server ${server()} --alter ${entity}`,

@@ -24,12 +24,15 @@ const RESOURCE_OPTIONS = {
 const user = (name) => `--entity-type users --entity-name ${shell(name || "NAME")}`;
 
 /** `--add-config` removes square brackets, and its file is read as Latin-1, so every character becomes a Unicode escape. */
-const passwordCommand = (values) =>
-  [
-    'printf %s "${PASSWORD:?}" | iconv -f UTF-8 -t UTF-16BE | od -An -v -tx1 | tr -d " \\n"',
+function passwordCommand(values) {
+  const encode = 'printf %s "$PASSWORD" | iconv -f UTF-8 -t UTF-16BE';
+  const check = `: "\${PASSWORD:?}" && ${encode} >/dev/null`; // a pipeline ignores the failures of its first stages
+  return [
+    `${check} && ${encode} | od -An -v -tx1 | tr -d " \\n"`,
     `sed 's/..../\\\\u&/g; s/^/${values.mechanism}=password=/'`,
     `${configsCommand(user(values.user), {})} --add-config-file /dev/stdin`,
   ].join(" | ");
+}
 
 const SetPassword = () => html`<${Action}
   label="Add a user or set a password"

@@ -28,6 +28,16 @@ const parse = (text) =>
       }),
   );
 
+/** `--config` rejects a value that contains an equals sign, so a second command sets those. */
+function createCommand({ topic, partitions, configs }) {
+  const name = `--topic ${shell(topic || "NAME")}`;
+  const pairs = Object.entries(parse(configs));
+  const { now = [], later } = Object.groupBy(pairs, ([, value]) => (value.includes("=") ? "later" : "now"));
+  const options = now.map((pair) => ` --config ${shell(pair.join("="))}`).join("");
+  const create = topicsCommand(`--create ${name} --partitions ${shell(partitions)}${options}`);
+  return later ? `${create} && ${configsCommand(name, Object.fromEntries(later))}` : create;
+}
+
 export const CreateTopic = () => html`<${Action}
   label="Create a topic"
   title="Create a topic"
@@ -37,12 +47,7 @@ export const CreateTopic = () => html`<${Action}
     { name: "partitions", label: "Partitions", type: "number", min: 1, value: "3" },
     { name: "configs", label: "Settings", rows: 3, required: false, hint: "Optional. One key=value per line." },
   ]}
-  command=${({ topic, partitions, configs }) =>
-    topicsCommand(
-      `--create --topic ${shell(topic || "NAME")} --partitions ${shell(partitions)}${Object.entries(parse(configs))
-        .map((pair) => ` --config ${shell(pair.join("="))}`)
-        .join("")}`,
-    )}
+  command=${createCommand}
   run=${async ({ topic, partitions, configs }) => {
     await change("create-topic", { topic: topic.trim(), partitions: Number(partitions), configs: parse(configs) });
     location.hash = to("topics", topic.trim());
