@@ -95,6 +95,16 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                 .toList();
     }
 
+    /** Why revocations at the source may be missing here. */
+    static List<String> unfollowed(FollowStatus status) {
+        return status.problems().stream()
+                .filter(problem -> problem.subject() == Subject.ACL || problem.subject() == Subject.SOURCE)
+                .map(
+                        problem -> MessageSummaries.of(problem.message())
+                                + " This cluster may still grant what the source has revoked. Correct that, or compare the ACLs and add --accept access.")
+                .toList();
+    }
+
     /** The findings for the end of a migration. Only narrowed copies need the source. */
     static List<String> beforeRelease(LinkContext context, Link link, GroupSync groups) {
         NarrowedAcls narrowed = groups.narrowedAcls(link);

@@ -252,8 +252,9 @@ final class Commands {
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
         List<GateResult> results = new ArrayList<>(
                 fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request));
-        if (isLast && (hasLimitedAcls(selected) || selected.link().selection().acls())) {
-            results.addAll(gates.evaluate(GatedStep.RELEASE_ACLS, selected.link(), topics, request));
+        if ((isLast && hasLimitedAcls(selected)) || selected.link().selection().acls()) {
+            GatedStep step = isLast ? GatedStep.RELEASE_ACLS : GatedStep.KEEP_ACLS;
+            results.addAll(gates.evaluate(step, selected.link(), topics, request));
         }
         String failed = failed(results, selected, request);
         if (!failed.isEmpty()) {

@@ -14,6 +14,8 @@ enum GatedStep {
     /** The end of a return, after which groups can move back. Its gate writes their positions to the source. */
     RETURN_GROUPS,
     FINISH,
+    /** The finish of some topics, after which the source's revocations no longer reach them. */
+    KEEP_ACLS,
     /** The end of a migration, after which the copied ACLs apply to all topics and groups. */
     RELEASE_ACLS,
     /** The deletion of copies. */
@@ -39,7 +41,7 @@ enum GatedStep {
             case RETURN -> List.of(EnumSet.of(Gate.TRANSACTIONS, Gate.HISTORY));
             case RETURN_GROUPS -> List.of(EnumSet.of(Gate.GROUPS));
             case FINISH -> List.of(EnumSet.of(Gate.SCHEMAS), EnumSet.of(Gate.TOPICS, Gate.GROUPS, Gate.WAY_BACK));
-            case RELEASE_ACLS -> List.of(EnumSet.of(Gate.ACCESS));
+            case KEEP_ACLS, RELEASE_ACLS -> List.of(EnumSet.of(Gate.ACCESS));
             case DELETE -> List.of(EnumSet.of(Gate.GROUPS, Gate.HISTORY));
         };
     }

@@ -9,6 +9,7 @@ import io.freshet.link.follow.FollowStatuses;
 import io.freshet.link.schemas.SchemaFollower;
 import io.freshet.link.state.Link;
 import io.freshet.link.state.LinkedTopic;
+import io.freshet.link.state.Phase;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,8 +68,8 @@ final class LiveChecks implements Gates.Checks {
                                 ? List.of()
                                 : new SourceFence(context, link, source).findings(names, request.fences()));
             case ACCESS ->
-                step == GatedStep.RELEASE_ACLS
-                        ? clusters.beforeRelease(link)
+                step == GatedStep.RELEASE_ACLS || step == GatedStep.KEEP_ACLS
+                        ? clusters.beforeFinish(link, step == GatedStep.RELEASE_ACLS, hasSource(topics, request))
                         : clusters.read(link, source -> new AccessChecks(context, link, source).findings(names));
             case HISTORY -> history(step, link, topics);
             case CONTENT ->
@@ -82,6 +83,12 @@ final class LiveChecks implements Gates.Checks {
                         : clusters.reports(link, names)
                                 .thenCompose(reports -> clusters.read(link, source -> wayBack(source, reports, names)));
         };
+    }
+
+    /** With --accept way-back, the source may be gone. */
+    private static boolean hasSource(List<LinkedTopic> topics, CutoverRequest request) {
+        return !request.accepted().contains(Gate.WAY_BACK)
+                && topics.stream().anyMatch(topic -> topic.phase() == Phase.SWITCHED && topic.hasWayBack());
     }
 
     private CompletableFuture<List<String>> history(GatedStep step, Link link, List<LinkedTopic> topics) {
@@ -210,7 +217,7 @@ final class LiveChecks implements Gates.Checks {
     private static List<String> groups(GatedStep step, GroupChecks checks) {
         return switch (step) {
             case SWITCH, SWITCH_AGAIN -> checks.beforeSwitch();
-            case FINISH, RELEASE_ACLS -> checks.beforeFinish();
+            case FINISH, KEEP_ACLS, RELEASE_ACLS -> checks.beforeFinish();
             case DELETE -> checks.beforeDelete();
             case RETURN, RETURN_GROUPS -> checks.writeToSource();
         };

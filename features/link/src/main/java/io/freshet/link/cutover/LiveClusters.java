@@ -15,6 +15,7 @@ import io.freshet.link.follow.NarrowedAcls;
 import io.freshet.link.forward.WriteStatus;
 import io.freshet.link.forward.WriteStatuses;
 import io.freshet.link.state.Link;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,12 +184,17 @@ final class LiveClusters implements Clusters {
         return groups.narrowedAcls(link).remain();
     }
 
-    CompletableFuture<List<String>> beforeRelease(Link link) {
-        return call(() -> AccessChecks.beforeRelease(context, link, groups))
-                .thenCombine(
-                        new FollowStatuses(context).query(link.name()),
-                        (found, status) -> Stream.concat(found.stream(), status.unappliedRevocations().stream())
-                                .toList());
+    /** With a source, a new round first applies its latest revocations. */
+    CompletableFuture<List<String>> beforeFinish(Link link, boolean isLast, boolean hasSource) {
+        boolean follows = hasSource && link.selection().acls();
+        FollowStatuses statuses = new FollowStatuses(context);
+        return (follows ? statuses.refresh(link.name()) : statuses.query(link.name()))
+                .thenCompose(status -> call(() -> {
+                    List<String> found = new ArrayList<>(follows ? AccessChecks.unfollowed(status) : List.of());
+                    found.addAll(status.unappliedRevocations());
+                    found.addAll(isLast ? AccessChecks.beforeRelease(context, link, groups) : List.of());
+                    return found;
+                }));
     }
 
     @Override

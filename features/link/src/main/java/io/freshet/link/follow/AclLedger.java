@@ -64,6 +64,13 @@ record AclLedger(Set<String> created, Set<String> scoped, Set<String> withheld, 
         return Stream.concat(scoped.stream(), withheld.stream()).collect(Collectors.toSet());
     }
 
+    /** After the link has deleted its scoped copies. */
+    AclLedger discarded() {
+        Set<String> remaining = new HashSet<>(seen);
+        remaining.removeAll(scoped);
+        return new AclLedger(created, Set.of(), Set.of(), remaining, kept);
+    }
+
     boolean isOfEarlierRelease() {
         return !created.isEmpty() && !seen.contains(CURRENT);
     }
@@ -72,6 +79,15 @@ record AclLedger(Set<String> created, Set<String> scoped, Set<String> withheld, 
         Set<String> all = new HashSet<>(seen);
         all.addAll(fingerprints(acls));
         return new AclLedger(created, scoped, withheld, all, kept);
+    }
+
+    /** Also knows what {@code other}, a link of the same source, knows of revocations. */
+    AclLedger withRevocationsOf(AclLedger other, Collection<AclBinding> absentAllows) {
+        Set<String> all = new HashSet<>(withheld);
+        all.addAll(other.withheld);
+        Set<String> removed = new HashSet<>(other.seen);
+        removed.removeAll(other.scoped); // the link may be deleting them itself
+        return new AclLedger(created, scoped, all, seen, kept).withSeen(among(absentAllows, removed));
     }
 
     LinkStore.Change addTo(LinkStore.Change change, Link link) {

@@ -147,11 +147,13 @@ final class AclPlan {
                 only(present, acl -> isObsolete(acl) && (!isFinal(acl) || isReplaced.test(acl)) && !isShared(acl)));
     }
 
-    /** An ACL that an operator has created goes only if it is an ALLOW of one of the link's resources, and the source has revoked it. */
+    /** An ACL that an operator has created goes only if the source has revoked it, it allows nothing outside the link, and it is not withheld instead. */
     private boolean isObsolete(AclBinding acl) {
         return !wanted.contains(acl)
                 && (own.contains(acl)
-                        || (isRevokedAtSource(acl) && scope.narrow(acl).equals(List.of(acl))));
+                        || (isRevokedAtSource(acl)
+                                && scope.narrow(acl).equals(List.of(acl))
+                                && (!scopes || Acls.prefixOf(acl.pattern()) == null)));
     }
 
     private boolean isRevokedAtSource(AclBinding acl) {
@@ -164,7 +166,8 @@ final class AclPlan {
 
     /** Must be stored before {@code change} is applied. */
     AclLedger ledger(AclChange change) {
-        Set<AclBinding> joined = AclLedger.among(only(wanted, acl -> present.contains(acl) && !isFinal(acl)), others);
+        Set<AclBinding> joined = AclLedger.among(
+                only(wanted, acl -> present.contains(acl) && !seen.contains(acl) && !isFinal(acl)), others);
         List<AclBinding> left = only(own, acl -> isObsolete(acl) && !isFinal(acl) && isShared(acl));
 
         Set<AclBinding> created = new HashSet<>(only(own, acl -> present.contains(acl) || wanted.contains(acl)));
@@ -200,7 +203,11 @@ final class AclPlan {
 
     /** The source's ACLs that were removed here. */
     List<AclBinding> removedHere() {
-        return only(wanted, acl -> seen.contains(acl) && !present.contains(acl) && !isFinal(acl));
+        Predicate<AclBinding> isOnlyOfOthers =
+                acl -> isShared(acl) && !before.scoped().contains(AclScopes.fingerprint(acl));
+        return only(
+                wanted,
+                acl -> seen.contains(acl) && (!present.contains(acl) || isOnlyOfOthers.test(acl)) && !isFinal(acl));
     }
 
     /** The ALLOWs that the source has revoked, and that stay because an operator or a finished migration needs them for other resources. */

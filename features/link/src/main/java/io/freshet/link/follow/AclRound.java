@@ -67,12 +67,15 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
 
     private AclPlan plan(Collection<AclBinding> atSource, Links seen, List<LinkedTopic> topics, boolean keepsForms) {
         CopiedAcls copied = new CopiedAcls(context, link);
+        Set<AclBinding> ofClients =
+                Fence.ofClients(atSource, context.sources().settings(link).likelyPrincipal());
+        Set<AclBinding> present = copied.present();
         return new AclPlan(
                 topics,
                 link.selection().groups(),
-                Fence.ofClients(atSource, context.sources().settings(link).likelyPrincipal()),
-                copied.present(),
-                AclLedger.of(seen, link.name()),
+                ofClients,
+                present,
+                copied.ledger(seen, ofClients, present),
                 copied.scopedByOtherLinks(seen),
                 keepsForms);
     }
@@ -190,7 +193,7 @@ record AclRound(LinkContext context, Clusters clusters, Link link, Findings find
                     uncovered.size()
                             + " copies match topics outside the link, but do not apply to them yet. They include "
                             + String.join(", ", uncovered.subList(0, Math.min(uncovered.size(), MAX_LISTED)))
-                            + ". To apply one now, add it yourself. With kafka-acls.sh, first remove it if it is an ALLOW.");
+                            + ". To apply one now, add it yourself. If kafka-acls.sh says that it already exists, remove it first.");
         }
     }
 

@@ -63,6 +63,18 @@ public record CopiedAcls(LinkContext context, Link link) {
                 .collect(Collectors.toSet());
     }
 
+    /** A further link to the same source must not restore what was revoked. */
+    AclLedger ledger(Links links, Set<AclBinding> atSource, Set<AclBinding> present) {
+        List<AclBinding> absent = AclPlan.only(atSource, acl -> Acls.isAllow(acl) && !present.contains(acl));
+        AclLedger ledger = AclLedger.of(links, link.name());
+        for (Link other : others(links).toList()) {
+            if (other.sourceClusterId().equals(link.sourceClusterId())) {
+                ledger = ledger.withRevocationsOf(AclLedger.of(links, other.name()), absent);
+            }
+        }
+        return ledger;
+    }
+
     private Stream<Link> others(Links links) {
         return links.all().stream().filter(other -> !other.name().equals(link.name()));
     }
@@ -76,7 +88,7 @@ public record CopiedAcls(LinkContext context, Link link) {
         LinkStore.Change change = next.addTo(context.store().change(seen), seen.require(link.name()));
         // A finished migration needs the released ACLs, so other links must treat them as the operator's.
         others(seen).forEach(other -> {
-            for (String kind : List.of(AclScopes.SCOPED, AclScopes.CREATED)) {
+            for (String kind : List.of(AclScopes.SCOPED, AclScopes.WITHHELD, AclScopes.CREATED)) {
                 Set<String> remaining = new HashSet<>(seen.created(other.name(), kind));
                 remaining.removeAll(released);
                 change.putCreated(other, kind, remaining);
@@ -145,6 +157,11 @@ public record CopiedAcls(LinkContext context, Link link) {
                     .forEach(acl ->
                             reach.computeIfAbsent(acl, _ -> new ArrayList<>()).add(resource.name()));
         });
+        // Clients create groups themselves.
+        limited.stream()
+                .filter(acl -> acl.pattern().resourceType() == ResourceType.GROUP)
+                .filter(withheld())
+                .forEach(acl -> reach.putIfAbsent(acl, List.of("the selected groups that it matches")));
         return reach;
     }
 
@@ -178,8 +195,7 @@ public record CopiedAcls(LinkContext context, Link link) {
             });
             new AclChange(List.of(), List.copyOf(AclLedger.among(present(), copies)))
                     .apply(_ -> {}, some -> delete(local, some));
-            return now.limited().isEmpty()
-                    || store(seen, new AclLedger(now.created(), Set.of(), Set.of(), now.seen(), now.kept()));
+            return now.limited().isEmpty() || store(seen, now.discarded());
         });
     }
 }

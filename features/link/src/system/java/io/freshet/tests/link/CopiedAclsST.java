@@ -148,7 +148,8 @@ class CopiedAclsST {
         AclBinding allow = read("eve", "hr", PREFIXED);
         AclBinding deny = new AclBinding(
                 allow.pattern(), new AccessControlEntry("User:eve", "*", AclOperation.WRITE, AclPermissionType.DENY));
-        source.admin().createAcls(List.of(allow, deny)).all().get();
+        AclBinding ofGroups = new AclBinding(new ResourcePattern(ResourceType.GROUP, "hr", PREFIXED), allow.entry());
+        source.admin().createAcls(List.of(allow, deny, ofGroups)).all().get();
         try (LinkedCluster cluster = new LinkedCluster(directory, 1, settings(StandardAuthorizer.class))) {
             OwnLink first = OwnLink.create("hr-first", source, cluster);
             OwnLink second = OwnLink.create("hr-second", source, cluster);
@@ -159,7 +160,7 @@ class CopiedAclsST {
                 link.change(
                         "add",
                         new LinkRequests.Add(link.name(), new Link.Selection(List.of(), List.of(), true, false)));
-                eventually(() -> assertThat(link.status().notes().toString()).contains("2 copied ACLs"));
+                eventually(() -> assertThat(link.status().notes().toString()).contains("3 copied ACLs"));
                 if (link.equals(second)) {
                     eventually(() -> assertThat(link.status().notes().toString())
                             .contains("DENY WRITE of User:eve on the prefix hr"));
@@ -175,8 +176,9 @@ class CopiedAclsST {
             second.assertRejected(
                     "finish",
                     "that the source has revoked applies to hr-second",
+                    "applies to the selected groups",
                     "--remove --allow-principal User:eve");
-            awaitAcls(cluster.admin(), allow, deny);
+            awaitAcls(cluster.admin(), allow, deny, ofGroups);
         }
     }
 

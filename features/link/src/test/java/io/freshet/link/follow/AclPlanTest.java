@@ -237,6 +237,48 @@ class AclPlanTest {
         assertThat(ledger.scoped()).isEmpty();
     }
 
+    @Test
+    void anAclThatWasRevokedHereIsNotJoined() {
+        source.addAll(acls("ALLOW bob READ TOPIC *"));
+        settle();
+        here.clear();
+        settle();
+
+        here.addAll(source);
+        others = AclLedger.fingerprints(here);
+
+        assertThat(settle().removedHere()).containsExactlyElementsOf(source);
+        assertThat(ledger.scoped()).isEmpty();
+    }
+
+    @Test
+    void aFurtherLinkToTheSourceKnowsTheRevocationsOfBothClusters() {
+        here.addAll(acls("ALLOW eve READ TOPIC *"));
+        source.addAll(acls("ALLOW bob READ TOPIC *", "ALLOW eve READ TOPIC *"));
+        settle();
+        remove(here, "ALLOW bob READ TOPIC *");
+        remove(source, "ALLOW eve READ TOPIC *");
+        settle();
+
+        ledger = NONE.withRevocationsOf(ledger, source);
+        settle();
+
+        assertHere("ALLOW eve READ TOPIC *");
+        assertThat(ledger.withheld()).isEqualTo(AclLedger.fingerprints(here));
+    }
+
+    @Test
+    void anOperatorsPrefixOfSelectedGroupsIsWithheldAndNotDeleted() {
+        here.addAll(acls("ALLOW bob READ GROUP shop+"));
+        source.addAll(here);
+        settle();
+
+        source.clear();
+        settle();
+
+        assertThat(ledger.withheld()).isEqualTo(AclLedger.fingerprints(here)).hasSize(1);
+    }
+
     /** It has kept the fenced ACL of shop. Eve's copy for the switched topic was revoked here. */
     private void copyAsEarlierRelease() {
         source.addAll(acls("ALLOW bob READ TOPIC orders+", "ALLOW eve READ TOPIC *"));
