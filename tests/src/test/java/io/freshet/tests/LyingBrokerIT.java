@@ -113,8 +113,7 @@ class LyingBrokerIT {
         try (Workload workload = options.start(history)) {
             long before = proxy.reported();
             proxy.report(lie);
-            // A transaction that was lied to may be aborted later, and then nothing of it is missing.
-            int enough = lie == Lie.TEAR_TRANSACTION ? 12 : 3;
+            int enough = lie == Lie.TEAR_TRANSACTION ? 1 : 3;
             await().during(Duration.ofSeconds(2))
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> lie == Lie.NONE || proxy.reported() >= before + enough);

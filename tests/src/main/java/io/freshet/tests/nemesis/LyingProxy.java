@@ -22,10 +22,13 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.requests.EndTxnRequest;
+import org.apache.kafka.common.requests.EndTxnResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -51,6 +54,7 @@ public final class LyingProxy implements AutoCloseable {
     private final double share;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
+    private final Set<String> torn = ConcurrentHashMap.newKeySet();
     private final AtomicLong reported = new AtomicLong();
     private volatile int targetPort;
     private volatile Lie lie = Lie.NONE;
@@ -146,6 +150,7 @@ public final class LyingProxy implements AutoCloseable {
     private ByteBuffer exchange(ByteBuffer request, Wire broker) throws IOException {
         ByteBuffer body = request.duplicate();
         RequestHeader header = RequestHeader.parse(body);
+        int start = body.position();
         Lie present = isDue() ? lie : Lie.NONE;
         if (header.apiKey() == ApiKeys.PRODUCE) {
             return produce(
@@ -160,6 +165,7 @@ public final class LyingProxy implements AutoCloseable {
                         ? abort(request, header, EndTxnRequest.parse(new ByteBufferAccessor(body), header.apiVersion()))
                         : request);
         ByteBuffer response = broker.read();
+        countTornCommit(header, body.position(start), response);
         if (header.apiKey() != ApiKeys.FETCH) {
             return response;
         }
@@ -168,6 +174,23 @@ public final class LyingProxy implements AutoCloseable {
             case HIDE_ABORTS -> hideAborts(header, response);
             default -> response;
         };
+    }
+
+    /** Nothing is missing from a torn transaction that is aborted. */
+    private void countTornCommit(RequestHeader header, ByteBuffer body, ByteBuffer response) {
+        if (header.apiKey() == ApiKeys.INIT_PRODUCER_ID) {
+            String id = InitProducerIdRequest.parse(new ByteBufferAccessor(body), header.apiVersion())
+                    .data()
+                    .transactionalId();
+            torn.removeIf(other -> other.equals(id));
+        } else if (header.apiKey() == ApiKeys.END_TXN
+                && ((EndTxnResponse) body(header, response)).error() == Errors.NONE) {
+            var end = EndTxnRequest.parse(new ByteBufferAccessor(body), header.apiVersion())
+                    .data();
+            if (torn.remove(end.transactionalId()) && end.committed()) {
+                reported.incrementAndGet();
+            }
+        }
     }
 
     private ByteBuffer abort(ByteBuffer received, RequestHeader header, EndTxnRequest request) {
@@ -205,7 +228,11 @@ public final class LyingProxy implements AutoCloseable {
             throws IOException {
         boolean isTorn = present == Lie.TEAR_TRANSACTION && request.transactionalId() != null;
         if (present == Lie.DROP_PRODUCE || isTorn) {
-            reported.incrementAndGet();
+            if (isTorn) {
+                torn.add(request.transactionalId());
+            } else {
+                reported.incrementAndGet();
+            }
             return response(header, madeUp(request));
         }
         broker.write(frame);
